@@ -13,6 +13,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -59,7 +60,10 @@ public class BadInputTest {
       if (config().containsKey("mesh")) {
         vertx.eventBus().localConsumer(MeshContext.of(context).inbox(), this::pay);
       }
-      return vertx.eventBus().consumer(config().getString("address"), this::pay).completion();
+      Future<?> registered =
+          vertx.eventBus().consumer(config().getString("address"), this::pay).completion();
+      Long millis = config().getLong("startMillis");
+      return millis == null ? registered : registered.compose(done -> vertx.timer(millis));
     }
 
     private void pay(Message<Integer> payment) {
@@ -127,12 +131,16 @@ public class BadInputTest {
   }
 
   private ActorMesh deploy(Kind kind, String address) {
+    return deploy(kind, JsonObject.of("address", address));
+  }
+
+  private ActorMesh deploy(Kind kind, JsonObject config) {
     String name = "billing" + NAMES.incrementAndGet();
     ActorSpec spec =
         kind == Kind.PROC
             ? ActorSpec.of(name, Billing.class).restart(Restart.onFailure().forever())
             : ActorSpec.of(name, Billing::new);
-    spec.config(JsonObject.of("address", address));
+    spec.config(config);
     Future<ActorMesh> deployed =
         switch (kind) {
           case SUPERVISE -> mesh.supervise(spec);
@@ -204,26 +212,36 @@ public class BadInputTest {
     sendOneBadMessageInAHundred(24_000);
   }
 
-  private void sendBurstOfFiftyBadMessages(Kind... kinds) {
-    List<Client> clients = clients(kinds);
-    for (int number = 1; number <= 150; number++) {
-      int amount = number <= 100 && number % 2 == 0 ? -number : number;
+  private static void sendBurst(List<Client> clients) {
+    for (int number = 1; number <= 350; number++) {
+      int amount = number <= 300 ? -number : number;
       clients.forEach(client -> client.pay(amount));
     }
-    assertNothingLostOrRepeated(clients, 150);
+    assertNothingLostOrRepeated(clients, 350);
   }
 
   @ParameterizedTest
   @EnumSource
-  void burstOfFiftyBadMessages(Kind kind) {
-    sendBurstOfFiftyBadMessages(kind);
+  void burstOfBadMessages(Kind kind) {
+    sendBurst(clients(kind));
   }
 
-  /** One event loop has to make 400 restarts within the 25 s for which messages are held. */
+  /** One event loop has to make 2,400 restarts within the timeout of the good requests. */
   @Test
   @Tag("timed")
-  void burstsOfFiftyBadMessagesToAllKindsAtOnce() {
-    sendBurstOfFiftyBadMessages(Kind.values());
+  void burstsOfBadMessagesToAllKindsAtOnce() {
+    sendBurst(clients(Kind.values()));
+  }
+
+  /** The restarts take 30 s, which is longer than messages wait for a successor. */
+  @Test
+  @Tag("full")
+  void heldMessagesDoNotExpireWhileTheyAreWorkedOff() {
+    String address = newAddress("slow-start");
+    deploy(Kind.SUPERVISE, JsonObject.of("address", address, "startMillis", 100));
+    DeliveryOptions patient = new DeliveryOptions().setSendTimeout(200_000);
+    sendBurst(
+        List.of(new Client(address, amount -> vertx.eventBus().request(address, amount, patient))));
   }
 
   @Test

@@ -55,7 +55,6 @@ class DeadInstanceTest {
     @Override
     public Future<?> start() {
       vertx.eventBus().localConsumer("work", message -> work.accept(vertx));
-      // Unlike a bad message, this is not limited to ten restarts a second.
       vertx
           .eventBus()
           .localConsumer("throw", message -> context.runOnContext(turn -> Integer.parseInt("bad")));

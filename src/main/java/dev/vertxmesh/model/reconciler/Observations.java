@@ -501,11 +501,7 @@ final class Observations {
     } else if (placement.hasBetterMember(slot)) {
       when = "on another JVM";
     } else {
-      when =
-          "in "
-              + (cause.isByInput()
-                  ? formatMillis(verdict.delay())
-                  : stagger(ranks, verdict.delay()));
+      when = "in " + stagger(ranks, verdict.delay());
     }
     return Optional.of(
         restarting(ranks, slot, verdict.reason() + ", " + when)

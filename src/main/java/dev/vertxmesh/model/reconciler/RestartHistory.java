@@ -35,12 +35,6 @@ public record RestartHistory(
       new Backoff(Duration.ofMillis(MIN_DELAY), Duration.ofMinutes(1));
   private static final double SPREAD = 0.2;
 
-  /** How many restarts after bad input may follow each other without a delay. */
-  private static final int BURST = 10;
-
-  /** The time between such restarts once the burst is used up. */
-  private static final long PACE = 100;
-
   private static final int GROUPS = 16;
   private static final int MIN_GROUP_SIZE = 4;
 
@@ -53,10 +47,10 @@ public record RestartHistory(
   /**
    * The restarts that messages or requests have caused.
    *
-   * @param refilledAt when a whole burst of them is allowed again
+   * @param unused a field of the stored format
    * @param raisedAt the time, as in {@code restarts}, of the last restart with another cause
    */
-  public record InputFailures(long count, long refilledAt, long raisedAt) {}
+  public record InputFailures(long count, long unused, long raisedAt) {}
 
   /** Creates a history without failures that input has caused. */
   public RestartHistory(List<Long> restarts, long delayed, int consecutive, String firstCause) {
@@ -71,23 +65,21 @@ public record RestartHistory(
     RestartHistory recent = recent(policy, now);
     int attempt = recent.consecutive + 1;
     Optional<InputFailures> raised =
-        recent.input.map(past -> new InputFailures(past.count(), past.refilledAt(), now - delayed));
+        recent.input.map(past -> new InputFailures(past.count(), 0, now - delayed));
     long delay = delay(policy, attempt, jitter);
     return recent.with(attempt, raised).judge(policy, cause, now, delay);
   }
 
   /**
    * Judges a failure that has consumed the message or request that caused it. It counts towards the
-   * limit, but is only paced, and leaves the back-off as it is.
+   * limit, but has no delay, and leaves the back-off as it is.
    */
   Verdict onInputFailure(Restart policy, String cause, long now) {
     RestartHistory recent = recent(policy, now);
     long count = recent.input.map(InputFailures::count).orElse(0L) + 1;
-    long refilledAt = Math.max(now, recent.input.map(InputFailures::refilledAt).orElse(now)) + PACE;
-    long delay = Math.max(0, refilledAt - now - BURST * PACE);
     return recent
-        .with(recent.consecutive, Optional.of(new InputFailures(count, refilledAt, raisedAt())))
-        .judge(policy, cause, now, delay);
+        .with(recent.consecutive, Optional.of(new InputFailures(count, 0, raisedAt())))
+        .judge(policy, cause, now, 0);
   }
 
   /** Whether the rank was restarted within {@code period}, for another cause than its input. */

@@ -351,13 +351,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   @Override
   void onTick() {
-    List<Message<?>> expired;
-    synchronized (this) {
-      expired = queue.takeExpired(limit());
-    }
-    expired.forEach(message -> drop(message, "its verticle did not restart in time"));
     if (isMoving()) {
-      expired.forEach(message -> owner.room().onUndelivered());
       ownerHadItsTurn = true;
       if (++unclaimedTicks == TICKS_BEFORE_RETURN) {
         returnToOwner();

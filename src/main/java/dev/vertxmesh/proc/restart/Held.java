@@ -4,8 +4,8 @@ import io.vertx.core.Future;
 import java.time.Duration;
 
 /**
- * An address or a port that waits for a successor. Its time is counted in ticks, so that a stall of
- * this JVM does not count.
+ * An address or a port that waits for a successor. Its time runs only while nothing is worked off,
+ * and is counted in ticks, so that a stall of this JVM does not count.
  */
 abstract class Held {
 

@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.restart;
 
 import dev.vertxmesh.protocol.HeapSize;
 import io.vertx.core.eventbus.Message;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -29,7 +28,7 @@ final class MessageQueue {
     SENT
   }
 
-  private record Entry(Message<?> message, long bytes, long since) {}
+  private record Entry(Message<?> message, long bytes) {}
 
   private final Deque<Entry> atHandler = new ArrayDeque<>();
   private final Deque<Entry> queued = new ArrayDeque<>();
@@ -61,7 +60,7 @@ final class MessageQueue {
           case QUEUED -> queued;
           case SENT -> sent;
         };
-    entries.add(new Entry(message, needed, System.nanoTime()));
+    entries.add(new Entry(message, needed));
     count(1, needed);
     return true;
   }
@@ -83,12 +82,7 @@ final class MessageQueue {
   }
 
   List<Message<?>> takeAll() {
-    return takeWhile(any -> true);
-  }
-
-  List<Message<?>> takeExpired(Duration limit) {
-    long now = System.nanoTime();
-    return takeWhile(entry -> now - entry.since() > limit.toNanos());
+    return takeIf(any -> true);
   }
 
   List<Message<?>> takeIf(Predicate<Message<?>> test) {
@@ -100,16 +94,6 @@ final class MessageQueue {
         } else {
           entries.add(entries.remove());
         }
-      }
-    }
-    return taken;
-  }
-
-  private List<Message<?>> takeWhile(Predicate<Entry> test) {
-    List<Message<?>> taken = new ArrayList<>();
-    for (Deque<Entry> entries : stages) {
-      while (!entries.isEmpty() && test.test(entries.peek())) {
-        taken.add(take(entries));
       }
     }
     return taken;

@@ -99,16 +99,9 @@ class RestartHistoryTest {
   }
 
   @Test
-  void badInputRestartsAtOnceUpToTenTimesASecond() {
+  void badInputRestartsAtOnce() {
     policy = policy.forever();
-    List<Long> burst = IntStream.range(0, 50).mapToObj(any -> failByInput().delay()).toList();
-    assertThat(burst.subList(0, 10)).containsOnly(0L);
-    assertThat(burst.subList(10, 50)).containsOnly(100L);
-
-    for (int failure = 0; failure < 5_000; failure++) {
-      now += 100;
-      assertThat(failByInput().delay()).isZero();
-    }
+    assertThat(IntStream.range(0, 5_050).mapToObj(any -> failByInput().delay())).containsOnly(0L);
     assertThat(failByInput().reason()).isEqualTo("restart 5051");
     assertThat(history.restarts()).hasSize(1);
   }
@@ -127,15 +120,6 @@ class RestartHistoryTest {
       failByInput();
     }
     assertThat(fail("broken").delay()).isZero();
-  }
-
-  @Test
-  void windowWithoutAFailureAlsoResetsThePace() {
-    policy = policy.atMost(5, Duration.ofMillis(1));
-    for (int failure = 0; failure < 50; failure++) {
-      now += 2;
-      assertThat(failByInput().delay()).isZero();
-    }
   }
 
   @Test
