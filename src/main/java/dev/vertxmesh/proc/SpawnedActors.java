@@ -796,10 +796,6 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   @Override
   public void onStop(int rank) {
-    gate(rank).lifecycle().closeInbox();
-    if (gate(rank).lifecycle().admitsWork()) {
-      gate(rank).beginStop();
-    }
     loops.stopping(rank);
   }
 

@@ -6,13 +6,12 @@ import dev.vertxmesh.model.Cause.ExceptionInfo;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Contexts;
-import dev.vertxmesh.platform.Deployments;
-import dev.vertxmesh.platform.StartAttempt;
 import dev.vertxmesh.proc.entity.ShardActor;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.ChildVerticle;
 import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.intercept.Instance;
 import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.proc.intercept.SpawnEndpoints;
@@ -32,23 +31,14 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Deploys one verticle of a user, unmodified, and detects exceptions on its context. It does not
- * detect failed futures without a handler, exceptions on threads that the verticle started, nor any
- * exception after the verticle has replaced its context's exception handler.
- */
-final class SupervisedActor implements Deployable, ShardActor {
-
-  private static final Logger LOG = LoggerFactory.getLogger(SupervisedActor.class);
+/** The instance of a rank. It reports to the group that its spawn has created. */
+final class SupervisedActor extends Instance implements ShardActor {
 
   private final AgentContext agent;
   private final Spawn spawn;
@@ -57,11 +47,6 @@ final class SupervisedActor implements Deployable, ShardActor {
 
   /** Vert.x keeps these, and reads the instance count from them. Only a service has them. */
   private DeploymentOptions options;
-
-  private OwnedContext own;
-  private Context context;
-  private Deployable verticle;
-  private volatile boolean running;
 
   /** Keeps the state of actors. It is called on their threads. */
   interface Supervisor {
@@ -93,6 +78,7 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   SupervisedActor(AgentContext agent, Spawn spawn, int rank, Supervisor supervisor) {
+    super(supervisor.gate(rank));
     this.agent = agent;
     this.spawn = spawn;
     this.rank = rank;
@@ -114,14 +100,7 @@ final class SupervisedActor implements Deployable, ShardActor {
     DeploymentOptions given = spawn.options(rank);
     options = isService() ? given : null;
     Vertx vertx = agent.vertx();
-    return StartAttempt.deploy(
-            vertx, this, attempt -> OwnedContext.deploy(vertx, attempt, given, this))
-        .onSuccess(id -> Deployments.onStarted(context, id));
-  }
-
-  @Override
-  public Gate gate() {
-    return supervisor.gate(rank);
+    return deploy(vertx, given, () -> Contexts.nextLoopBesideEventBus(vertx));
   }
 
   @Override
@@ -272,14 +251,9 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   @Override
-  public Context context() {
-    return context;
-  }
-
-  @Override
   public void onChildStart(OwnedContext child) {
     prepare(child);
-    agent.loops().watchChild(child.context(), context);
+    agent.loops().watchChild(child.context(), context());
   }
 
   /** Prepares the context of the actor, or of one of its children. */
@@ -291,70 +265,33 @@ final class SupervisedActor implements Deployable, ShardActor {
     }
   }
 
-  @Override
-  public boolean isRunning() {
-    return running && gate().isOpen();
-  }
-
   String address() {
     return spawn.addresses().address(rank);
   }
 
   @Override
-  public Future<?> deploy(Context given) throws Exception {
-    own = OwnedContext.of(given).orElseGet(() -> OwnedContext.inPlaceOf(given, this, false));
-    context = own.context();
-    return staysAvailable() ? start() : own.call(given, this::start);
-  }
-
-  private Future<?> start() throws Exception {
-    if (!gate().isOpen()) {
-      return Future.failedFuture("the actor was killed before its start");
-    }
-    gate().onStart(own);
-    context.exceptionHandler(this::onException);
+  protected Deployable create(OwnedContext own) throws Exception {
     prepare(own);
     spawn.service().ifPresent(service -> options.setInstances(service.instances()));
-    supervisor.onStart(rank, context);
+    supervisor.onStart(rank, own.context());
     meters().ifPresent(meters -> meters.actorStarting(address()));
-    Deployable created = spawn.create(rank);
-    Future<?> started = agent.forActors().start(created, context);
-    if (started == null) {
-      return returnedNull("start");
-    }
-    verticle = created;
-    // The context of a failed start may stay, and refers to this object.
-    started.onComplete(result -> own.onStarted(), failure -> verticle = null);
-    Future<?> awaited = gate().awaitStart(withOtherInstances(started));
-    awaited.onComplete(result -> running = true, failure -> gate().close());
-    // If the start completes after the deployment was abandoned, Vert.x will not call stop().
-    awaited.onFailure(
-        abandoned -> started.onSuccess(result -> context.runOnContext(late -> stop())));
-    return awaited;
+    return spawn.create(rank);
   }
 
-  /**
-   * Reports an exception, and forwards it to the global exception handler, which Vert.x calls only
-   * for contexts without their own.
-   */
-  private void onException(Throwable failure) {
-    if (!gate().isEndOfWait(failure)) {
-      supervisor.onEscape(rank, failure);
-    }
-    Handler<Throwable> global = context.owner().exceptionHandler();
-    if (global != null) {
-      try {
-        global.handle(failure);
-      } catch (Throwable thrown) {
-        LOG.error("the exception handler of Vert.x failed", thrown);
-      }
-    }
+  @Override
+  protected Future<?> onStartCalled(Future<?> started) {
+    return gate().awaitStart(withOtherInstances(started));
+  }
+
+  @Override
+  protected void onUncaught(Throwable failure) {
+    supervisor.onEscape(rank, failure);
   }
 
   /** Deploys the remaining instances of a service as children of the first, which is the actor. */
   private Future<?> withOtherInstances(Future<?> started) {
     Optional<ServiceDefinition> service = spawn.service();
-    if (service.isEmpty() || service.get().instances() == 1) {
+    if (service.isEmpty() || service.get().instances() == 1 || started.failed()) {
       return started;
     }
     DeploymentOptions others = spawn.options(rank).setInstances(service.get().instances() - 1);
@@ -387,34 +324,19 @@ final class SupervisedActor implements Deployable, ShardActor {
   }
 
   @Override
-  public Future<?> undeploy(Context deploymentContext) throws Exception {
-    return staysAvailable() ? stop() : own.call(deploymentContext, this::stop);
+  protected boolean onStopping() {
+    supervisor.onStop(rank);
+    return true;
   }
 
-  private Future<?> stop() {
-    running = false;
-    supervisor.onStop(rank);
-    Future<?> stopped;
-    try {
-      stopped = verticle.undeploy(context);
-    } catch (Exception | LinkageError | StackOverflowError | AssertionError failure) {
-      stopped = Future.failedFuture(failure);
-    }
-    // A context may outlive its verticle, and refers to this object.
-    verticle = null;
-    Future<?> outcome = stopped == null ? returnedNull("stop") : stopped;
-    supervisor.onStopCalled(rank, outcome);
-    meters().ifPresent(meters -> outcome.onComplete(done -> meters.actorStopped(address())));
-    return gate().awaitStop(outcome);
+  @Override
+  protected Future<?> onStopCalled(Future<?> stopped) {
+    supervisor.onStopCalled(rank, stopped);
+    meters().ifPresent(meters -> stopped.onComplete(done -> meters.actorStopped(address())));
+    return gate().awaitStop(stopped);
   }
 
   private Optional<AgentMetrics> meters() {
-    return Optional.of(AgentMetrics.of(context.owner())).filter(any -> any != AgentMetrics.NONE);
-  }
-
-  private Future<?> returnedNull(String method) {
-    return Future.failedFuture(
-        new NullPointerException(
-            method + " of " + spawn.type().name() + " returned null; it must return a Future"));
+    return Optional.of(AgentMetrics.of(agent.vertx())).filter(any -> any != AgentMetrics.NONE);
   }
 }

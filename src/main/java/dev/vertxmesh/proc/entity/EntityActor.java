@@ -7,11 +7,10 @@ import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Duplicates;
-import dev.vertxmesh.platform.StartAttempt;
 import dev.vertxmesh.proc.entity.EntityStates.Entity;
-import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.proc.intercept.Gate;
+import dev.vertxmesh.proc.intercept.Instance;
 import dev.vertxmesh.proc.intercept.Listeners;
 import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.protocol.ActorAddress;
@@ -42,11 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One instance of an entity: a deployment of Vert.x with a {@link Gate} of its own, so that it is
- * supervised like any actor. It reports to {@link EntityStates} instead of to a controller.
+ * The instance of an entity, which is supervised like any actor. It reports to {@link EntityStates}
+ * instead of to a controller.
  */
-public final class EntityActor
-    implements Deployable, Caller, LocalActor.Part, EntityStates.Instance {
+public final class EntityActor extends Instance implements LocalActor.Part, EntityStates.Instance {
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
   private static final Duration THREAD_CHECK = Duration.ofMillis(5);
@@ -59,10 +57,7 @@ public final class EntityActor
   private final Entity<Turn> entity;
   private final long token;
   private final long stopTurn;
-  private final Gate gate;
   private String inbox;
-  private volatile OwnedContext own;
-  private Deployable verticle;
   private Endpoints endpoints;
 
   /** The call that has caused the start; null afterwards. */
@@ -83,12 +78,12 @@ public final class EntityActor
   private record Served(Context context, Handler<Message<Object>> methods) {}
 
   EntityActor(ShardVerticle shard, Entity<Turn> entity, long token, Turn first) {
+    super(new Gate(false, shard.actor().gate().tenure()));
     this.shard = shard;
     this.entity = entity;
     this.token = token;
     this.first = first;
     this.stopTurn = EntityStates.turnOutsideOfCalls(first.number(), true);
-    this.gate = new Gate(false, shard.actor().gate().tenure());
   }
 
   /** The entity that {@code context} belongs to, also after it has stopped. */
@@ -124,51 +119,22 @@ public final class EntityActor
     options
         .setConfig(new JsonObject(config))
         .setClassLoader(shard.host().options().getClassLoader());
-    StartAttempt.deploy(
-            vertx(),
-            this,
-            attempt ->
-                OwnedContext.deploy(
-                    vertx(), attempt, options, this, () -> Contexts.eventLoopOf(shard.home())))
-        .onComplete(this::onDeployed);
+    deploy(vertx(), options, () -> Contexts.eventLoopOf(shard.home())).onComplete(this::onDeployed);
   }
 
   @Override
-  public Future<?> deploy(Context given) {
-    Optional<OwnedContext> direct = OwnedContext.of(given);
-    own = direct.orElseGet(() -> OwnedContext.inPlaceOf(given, this, false));
-    return own.call(given, this::start);
+  protected Deployable create(OwnedContext own) {
+    if (shard.actor().gate().stopping().isComplete()) {
+      gate().beginStop();
+    }
+    own.prepareThread();
+    return Objects.requireNonNull(
+        shard.host().create(entity.id()), "the factory has returned null");
   }
 
-  private Future<?> start() {
-    if (!gate.isOpen()) {
-      return Future.failedFuture("it was stopped before its start");
-    }
-    Context context = context();
-    gate.onStart(own);
-    if (shard.actor().gate().stopping().isComplete()) {
-      gate.beginStop();
-    }
-    context.exceptionHandler(this::onException);
-    own.prepareThread();
-    Future<?> started;
-    try {
-      verticle =
-          Objects.requireNonNull(shard.host().create(entity.id()), "the factory has returned null");
-      started =
-          Objects.requireNonNull(
-              start(verticle, context), "start() has returned null instead of a Future");
-    } catch (Throwable thrown) {
-      started = Future.failedFuture(thrown);
-    }
-    Future<?> outcome = started;
-    return gate.awaitStart(outcome)
-        .onFailure(
-            failure -> {
-              fail(DetectedBy.START, failure);
-              // Vert.x does not call stop() if the start completes after it was abandoned.
-              outcome.onSuccess(late -> context.runOnContext(turn -> callStop()));
-            });
+  @Override
+  protected Future<?> onStartCalled(Future<?> started) {
+    return gate().awaitStart(started).onFailure(failure -> fail(DetectedBy.START, failure));
   }
 
   private void onDeployed(String id, Throwable failure) {
@@ -178,7 +144,6 @@ public final class EntityActor
       release(THREAD_CHECK);
       return;
     }
-    Deployments.onStarted(context(), id);
     deployment = id;
     if (stopRequested) {
       undeploy();
@@ -193,7 +158,7 @@ public final class EntityActor
     if (cause != null) {
       return cause.chainOfStart();
     }
-    return gate.lifecycle().admitsMessages()
+    return gate().lifecycle().admitsMessages()
         ? List.of()
         : List.of(Turn.link(stopTurn, mesh(), entity.id()));
   }
@@ -268,7 +233,7 @@ public final class EntityActor
   /** Begins the next turn on the current context; returns null if there is none. */
   private Turn take() {
     // A worker that undeploys itself gets its stop() only after the tasks that are queued.
-    if (!gate.isOpen()
+    if (!gate().isOpen()
         || (!context().isEventLoopContext() && !Deployments.isDeployed(vertx(), deployment))) {
       return null;
     }
@@ -281,18 +246,10 @@ public final class EntityActor
 
   // Failing
 
-  private void onException(Throwable failure) {
-    if (!gate.isEndOfWait(failure) && !fail(DetectedBy.ESCAPE, failure)) {
+  @Override
+  protected void onUncaught(Throwable failure) {
+    if (!fail(DetectedBy.ESCAPE, failure)) {
       report(" has thrown an uncaught exception after its stop", DetectedBy.ESCAPE, failure);
-    }
-    // Vert.x calls the global handler only for contexts without their own.
-    Handler<Throwable> global = vertx().exceptionHandler();
-    if (global != null) {
-      try {
-        global.handle(failure);
-      } catch (Throwable thrown) {
-        LOG.error("the exception handler of Vert.x failed", thrown);
-      }
     }
   }
 
@@ -341,14 +298,14 @@ public final class EntityActor
   @Override
   public void fence() {
     interrupted = true;
-    gate.close();
+    gate().close();
   }
 
   private void requestStop() {
     if (!stopRequested) {
       stopRequested = true;
       if (deployment == null) {
-        gate.stopWaiting();
+        gate().stopWaiting();
       } else {
         undeploy();
       }
@@ -372,56 +329,41 @@ public final class EntityActor
                     .formatted(shard.host().limits().stopTimeout().toMillis());
             report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
           }
-          gate.lifecycle().onDeadline();
+          gate().lifecycle().onDeadline();
           requestStop();
-          gate.closeServers();
-          gate.stopWaiting();
+          gate().closeServers();
+          gate().stopWaiting();
           release(THREAD_CHECK);
         });
   }
 
   @Override
-  public Future<?> undeploy(Context given) {
+  protected boolean onStopping() {
     shard.states().onUndeploying(entity, this, System.nanoTime());
     if (shard.isReleased()) {
       // A closing Vert.x also undeploys the abandoned instances.
-      gate.lifecycle().onDeadline();
+      gate().lifecycle().onDeadline();
     }
-    gate.lifecycle().closeInbox();
-    if (gate.lifecycle().admitsWork()) {
-      gate.beginStop();
-    }
-    gate.contextClosed().onComplete(closed -> shard.later(() -> release(THREAD_CHECK)));
-    return own.call(given, () -> gate.awaitStop(callStop()).otherwiseEmpty());
+    gate().contextClosed().onComplete(closed -> shard.later(() -> release(THREAD_CHECK)));
+    // The stop() of an abandoned instance would save its state beside its successor.
+    return gate().lifecycle().awaitsStop();
   }
 
-  /** The stop() of an abandoned instance would save its state beside its successor. */
-  private Future<?> callStop() {
-    if (!gate.lifecycle().awaitsStop()) {
-      return Future.succeededFuture();
-    }
-    Future<?> stopped;
-    try {
-      stopped =
-          Objects.requireNonNull(
-              verticle.undeploy(context()), "stop() has returned null instead of a Future");
-    } catch (Throwable thrown) {
-      stopped = Future.failedFuture(thrown);
-    }
-    // A context may outlive its verticle, and refers to this object.
-    verticle = null;
+  @Override
+  protected Future<?> onStopCalled(Future<?> stopped) {
     served = null;
-    return stopped.onFailure(failure -> report(" has failed to stop", DetectedBy.REQUEST, failure));
+    stopped.onFailure(failure -> report(" has failed to stop", DetectedBy.REQUEST, failure));
+    return gate().awaitStop(stopped).otherwiseEmpty();
   }
 
   /** Lets the next instance start, once no thread runs the code of this one, or at its deadline. */
   private void release(Duration nextCheck) {
-    gate.close();
-    if (interrupted && gate.lifecycle().awaitsStop() && gate.hasThreadInItsCode()) {
+    gate().close();
+    if (interrupted && gate().lifecycle().awaitsStop() && gate().hasThreadInItsCode()) {
       Contexts.after(shard.home(), nextCheck, () -> release(LATER_THREAD_CHECKS));
       return;
     }
-    gate.forgetContexts();
+    gate().forgetContexts();
     shard.states().onStopped(entity, this, System.nanoTime());
   }
 
@@ -433,23 +375,8 @@ public final class EntityActor
   // The supervision of its calls to Vert.x
 
   @Override
-  public Gate gate() {
-    return gate;
-  }
-
-  @Override
-  public Context context() {
-    return own.context();
-  }
-
-  @Override
-  public boolean isRunning() {
-    return deployment != null && gate.isOpen() && gate.lifecycle().admitsMessages();
-  }
-
-  @Override
   public synchronized Endpoints endpoints() {
-    endpoints = endpoints == null ? shard.actor().newEndpoints(gate) : endpoints;
+    endpoints = endpoints == null ? shard.actor().newEndpoints(gate()) : endpoints;
     return endpoints;
   }
 
@@ -511,10 +438,10 @@ public final class EntityActor
   @Override
   public boolean drainWaitsFor(Context sender) {
     // The drain of its shard waits for each start and each stop.
-    boolean outsideOfCalls = first != null || !gate.lifecycle().admitsMessages();
+    boolean outsideOfCalls = first != null || !gate().lifecycle().admitsMessages();
     return entity.isAwaited()
         || (outsideOfCalls && shard.actor().gate().stopping().isComplete())
-        || Caller.super.drainWaitsFor(sender);
+        || super.drainWaitsFor(sender);
   }
 
   @Override

@@ -59,15 +59,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   }
 
   /** Deploys the verticle of an actor. Where that is possible, it is given an owned context. */
-  public static Future<String> deploy(
-      Vertx vertx, Deployable verticle, DeploymentOptions options, Caller actor) {
-    return deploy(vertx, verticle, options, actor, () -> Contexts.nextLoopBesideEventBus(vertx));
-  }
-
-  /**
-   * As {@link #deploy(Vertx, Deployable, DeploymentOptions, Caller)}, preferably on a given loop.
-   */
-  public static Future<String> deploy(
+  static Future<String> deploy(
       Vertx vertx,
       Deployable verticle,
       DeploymentOptions options,
@@ -85,7 +77,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   }
 
   /** Creates a substitute for the context that Vert.x has given to an actor or to its child. */
-  public static OwnedContext inPlaceOf(Context given, Caller actor, boolean child) {
+  static OwnedContext inPlaceOf(Context given, Caller actor, boolean child) {
     EventLoop loop =
         actor.staysAvailable() ? Contexts.eventLoopOf(given) : Contexts.loopBesideEventBus(given);
     OwnedContext own = new OwnedContext(actor, child).build(given, loop);
@@ -145,7 +137,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   }
 
   /** Runs {@code task} on this context, and completes on {@code given}, where Vert.x waits. */
-  public Future<?> call(Context given, Callable<Future<?>> task) {
+  Future<?> call(Context given, Callable<Future<?>> task) {
     Promise<Object> result = Contexts.promiseOn(given);
     Contexts.dispatch(
         context,
@@ -160,7 +152,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   }
 
   /** Notes the timers and the children that a successful start() has left. */
-  public void onStarted() {
+  void onStarted() {
     if (actor.staysAvailable()) {
       timersOfStart = timersOutsideOfUnits();
     }
