@@ -324,14 +324,9 @@ class PlannedMoveTest {
 
   @Test
   void nothingWaitsForALocalConsumer() {
-    Promise<Void> starting = Promise.promise();
     beginMove(
         own -> own.eventBus().localConsumer(name, this::handle).completion(),
-        own -> {
-          starting.complete();
-          return mayStart.future();
-        });
-    starting.future().await();
+        own -> mayStart.future());
 
     assertNotDelivered(request(first, "local"), name);
     mayStart.complete();
@@ -356,13 +351,22 @@ class PlannedMoveTest {
     return mesh;
   }
 
-  /** Takes the two start() methods, and returns once the predecessor has stopped. */
+  /**
+   * Takes the two start() methods, and returns once the successor starts. Until then, the
+   * predecessor may still get what its own JVM publishes.
+   */
   private ActorMesh beginMove(
       Function<Vertx, Future<?>> predecessor, Function<Vertx, Future<?>> successor) {
+    Promise<Void> starting = Promise.promise();
+    Function<Vertx, Future<?>> announced =
+        own -> {
+          starting.tryComplete();
+          return successor.apply(own);
+        };
     offer(first, name, () -> new Moving(predecessor));
-    ActorMesh mesh = offer(second, name, () -> new Moving(successor));
+    ActorMesh mesh = offer(second, name, () -> new Moving(announced));
     Future<Void> withdrawn = Mesh.create(first).withdraw(name);
-    Future.any(stopped.future(), withdrawn).await();
+    Future.any(starting.future(), withdrawn).await();
     return mesh;
   }
 
