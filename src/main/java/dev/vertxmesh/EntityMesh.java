@@ -69,7 +69,8 @@ public final class EntityMesh {
   /**
    * Sends {@code body} to the inbox of an entity without expecting a reply.
    *
-   * @return completed once the entity has started, and takes the message
+   * @return completed once the entity has started, and the message is queued. It is then kept until
+   *     the entity takes it, also through a move
    */
   public Future<Void> cast(String id, Object body) {
     return cast(id, body, defaultOptions());

@@ -453,12 +453,16 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
   }
 
   void stop(StopRanks request) {
-    if (request.restartsInPlace()) {
-      matchingSpawns(request)
-          .forEach(spawn -> spawn.endpoints().expectSuccessors(spawn.live(request.ranks())));
-    } else if (request.moving().isPresent()) {
-      matchingSpawns(request)
-          .forEach(spawn -> spawn.endpoints().expectMoves(spawn.live(request.ranks())));
+    if (request.moving().isPresent()) {
+      for (SpawnedActors spawn : matchingSpawns(request)) {
+        Ranks live = spawn.live(request.ranks());
+        live.stream().forEach(rank -> spawn.gate(rank).lifecycle().expectSuccessor());
+        if (request.restartsInPlace()) {
+          spawn.endpoints().expectSuccessors(live);
+        } else {
+          spawn.endpoints().expectMoves(live);
+        }
+      }
     }
     stop(
         matchingSpawns(request),

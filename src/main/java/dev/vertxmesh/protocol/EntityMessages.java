@@ -13,7 +13,8 @@ import java.util.Optional;
 
 /**
  * The messages for entities. Each is an ask to the shard of its id, even a cast: the shard confirms
- * that only when the entity takes it, so the limits and the handover of asks apply to all.
+ * that once it is queued for a running entity, so that a failed start or a full queue can refuse
+ * it.
  */
 public final class EntityMessages {
 
@@ -65,6 +66,11 @@ public final class EntityMessages {
       headers.add(Map.entry(OPERATION, CAST));
     }
     return headers;
+  }
+
+  /** Whether these headers make an ask of a shard a cast for its entity. */
+  public static boolean isCast(List<Map.Entry<String, String>> headers) {
+    return headers.contains(Map.entry(OPERATION, CAST));
   }
 
   /** Adds the turns that may wait for a call of {@code sender}, if there are any. */

@@ -789,10 +789,10 @@ class OnDemandTest {
             .await();
 
     echoes.cast("a", "pause").await();
-    Future<Void> second = echoes.cast("a", "second");
+    echoes.cast("a", "second").await();
     Future<String> third = echoes.ask("a", "third", String.class);
     assertThat(echoes.state("a").await().status()).isEqualTo(Status.RUNNING);
-    assertThat(second.isComplete()).isFalse();
+    assertThat(ledger).doesNotContain("second");
     held.complete();
 
     assertThat(third.await()).isEqualTo("hi a");

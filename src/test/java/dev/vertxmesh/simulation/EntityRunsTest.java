@@ -36,7 +36,7 @@ class EntityRunsTest {
 
     assertThat(reached)
         .contains("ANSWERED", "STOPPED", "EVICTED", "MOVED", "RENEWED", "OVERDUE", "ABANDONED")
-        .contains("NO_ROOM", "FAILED", "START_FAILED", "SHARD_STOPPED");
+        .contains("NO_ROOM", "FAILED", "START_FAILED", "SHARD_STOPPED", "HANDED_OVER");
   }
 
   private static Set<String> run(World world, long seed) {

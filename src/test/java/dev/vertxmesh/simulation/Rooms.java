@@ -142,6 +142,7 @@ final class Rooms implements Workload {
     } else if (!actor.isLive() && shards.containsKey(actor)) {
       Shard shard = shards.remove(actor);
       shard.states.terminate(shard.rules, now());
+      shard.handOver();
     }
   }
 
@@ -238,6 +239,7 @@ final class Rooms implements Workload {
     private final EntityStates.Shard<Call> rules;
     private final Promise<Void> empty = Promise.promise();
     private final Map<String, Long> lastTaken = new HashMap<>();
+    private final Set<Call> kept = new LinkedHashSet<>();
     private long arrivals;
 
     Shard(OfferedActor actor) {
@@ -260,7 +262,28 @@ final class Rooms implements Workload {
 
     void receive(Call call) {
       call.arrival = ++arrivals;
+      if (call.isConfirmed()) {
+        kept.add(call);
+      }
       states.onCall(rules, call.id, call, now());
+      if (shards.get(actor) != this) {
+        handOver();
+      }
+    }
+
+    /** Stands in for the handover of its inbox. */
+    void handOver() {
+      List<Call> left = List.copyOf(kept);
+      kept.clear();
+      for (Call cast : left) {
+        reached.add("HANDED_OVER");
+        send(cast);
+      }
+    }
+
+    @Override
+    public boolean hasSuccessor() {
+      return actor.rank % 2 == 0;
     }
 
     @Override
@@ -272,8 +295,8 @@ final class Rooms implements Workload {
 
     @Override
     public void confirm(Call cast) {
-      require(
-          cast.taken || unanswered.contains(cast), "a cast is confirmed after its refusal", cast);
+      require(unanswered.contains(cast), "a cast is confirmed after its refusal", cast);
+      require(kept.add(cast), "a cast is confirmed twice", cast);
     }
 
     @Override
@@ -282,6 +305,7 @@ final class Rooms implements Workload {
       require(unanswered.remove(call), "a call has two outcomes", call);
       boolean begun = reason == Refusal.FAILED || reason == Refusal.INTERRUPTED;
       require(begun == call.taken, "a refusal is wrong about the begin of its call", call);
+      require(begun || !call.isConfirmed(), "a confirmed cast is dropped", call);
       if (reason == Refusal.SHARD_STOPPED) {
         unanswered.add(call);
         call.shard = null;
@@ -394,6 +418,7 @@ final class Rooms implements Workload {
       require(open == 0 || limits.interleaved(), "two turns overlap", call);
       Long previous = shard.lastTaken.put(call.id, call.arrival);
       require(previous == null || previous < call.arrival, "a call is overtaken", call);
+      require(shard.kept.remove(call) == call.cast, "a cast is taken without its shard", call);
       call.taken = true;
       open++;
       if (call.effect == Effect.THROWS) {

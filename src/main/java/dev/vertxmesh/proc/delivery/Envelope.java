@@ -8,6 +8,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
+import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import dev.vertxmesh.protocol.Outcome;
@@ -44,6 +45,9 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   private final long deadlineNanos;
   private volatile boolean intercepted;
   private boolean queued;
+
+  /** Its position among the messages of its inbox. */
+  long number;
 
   /** The consumers to which it was sent. */
   Iterable<?> consumers;
@@ -83,7 +87,9 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     this.inbox = inbox;
     this.body = delivery.copyBody();
     this.headers = delivery.headers();
-    this.encoded = delivery.isAsk() ? null : delivery.encodedByUser();
+    Payload byUser = delivery.encodedByUser();
+    this.encoded =
+        byUser != null && (!delivery.isAsk() || EntityMessages.isCast(headers)) ? byUser : null;
     this.bytes = delivery.bytes() + (encoded == null ? 0 : encoded.bytes().length());
     this.sender = delivery.sender();
     this.ask = delivery.isAsk() ? delivery : null;
@@ -93,13 +99,17 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
 
   /** Copies a message for a successor, with the same deadline. */
   Envelope(Inbox successor, Envelope inherited) {
-    this.inbox = successor;
+    this(successor, inherited, inherited.ask);
+  }
+
+  private Envelope(Inbox inbox, Envelope inherited, Delivery ask) {
+    this.inbox = inbox;
     this.body = inherited.body;
     this.headers = inherited.headers;
     this.encoded = inherited.encoded;
     this.bytes = inherited.bytes;
     this.sender = inherited.sender;
-    this.ask = inherited.ask;
+    this.ask = ask;
     this.deadlineNanos = inherited.deadlineNanos;
   }
 
@@ -131,6 +141,27 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   private static Envelope ofAsk(Message<?> message) {
     Envelope envelope = message instanceof Holder holder ? holder.envelope() : of(message);
     return envelope == null || envelope.isCast() ? null : envelope;
+  }
+
+  /**
+   * Returns a cast with the content of a begun message that its actor has only queued. Until that
+   * is {@link #release}d, it counts against the limits of the inbox, and is left to a successor.
+   */
+  public Envelope keep() {
+    Envelope cast = new Envelope(inbox, this, null);
+    cast.number = number;
+    inbox.keep(cast);
+    return cast;
+  }
+
+  /** Removes a cast of {@link #keep} from its inbox. */
+  public void release() {
+    inbox.release(this);
+  }
+
+  /** Whether the memory budget of its inbox has room for so many further bytes. */
+  public boolean inboxHasRoom(long size) {
+    return inbox.hasRoom(size);
   }
 
   @Override
@@ -168,7 +199,7 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     return ask;
   }
 
-  long bytes() {
+  public long bytes() {
     return bytes;
   }
 

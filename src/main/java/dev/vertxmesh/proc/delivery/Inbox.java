@@ -35,16 +35,20 @@ import io.vertx.core.eventbus.ReplyException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Cleaner.Cleanable;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * The inbox of one instance: admits messages within its limits, passes them to the consumer, and
@@ -95,6 +99,10 @@ final class Inbox implements LocalInbox {
   private final Turns turns;
   private final Budget.Account account;
   private Iterable<?> tracked;
+  private long posted;
+
+  /** The confirmed casts that wait within a shard, oldest first; null until there is one. */
+  private Set<Envelope> kept;
 
   /** The calls that have timed out, and whose methods have not finished. */
   private int unfinished;
@@ -288,6 +296,7 @@ final class Inbox implements LocalInbox {
     boolean queued;
     synchronized (lifecycle) {
       nanosInVain = lifecycle.queueDepth() > 0 ? nanosInVain : 0;
+      envelope.number = ++posted;
       lifecycle.enqueue(envelope);
       queued = envelope.isQueued();
       if (!envelope.isCast()) {
@@ -381,6 +390,24 @@ final class Inbox implements LocalInbox {
 
   boolean hasConsumers(Iterable<?> earlier) {
     return consumers() == earlier;
+  }
+
+  void keep(Envelope cast) {
+    synchronized (lifecycle) {
+      if (!reclaimed) {
+        kept = kept == null ? new TreeSet<>(Comparator.comparingLong(one -> one.number)) : kept;
+        kept.add(cast);
+        cast.setQueued(true);
+      }
+    }
+  }
+
+  void release(Envelope cast) {
+    synchronized (lifecycle) {
+      if (kept != null && kept.remove(cast)) {
+        cast.setQueued(false);
+      }
+    }
   }
 
   // Answers
@@ -592,6 +619,11 @@ final class Inbox implements LocalInbox {
     List<Envelope> begun;
     synchronized (lifecycle) {
       unprocessed = lifecycle.reclaimInbox();
+      if (kept != null) {
+        List<Envelope> all = Stream.concat(kept.stream(), unprocessed.messages().stream()).toList();
+        unprocessed = new Unprocessed<>(all, unprocessed.overtakenCasts());
+        kept = null;
+      }
       // Only their memory still counts, until a successor has them.
       addWaiting(-unprocessed.messages().size());
       addUnfinished(-unfinished, -unfinishedBytes);
@@ -607,6 +639,10 @@ final class Inbox implements LocalInbox {
   }
 
   // Counts
+
+  boolean hasRoom(long size) {
+    return account.hasRoom(size);
+  }
 
   void addBytes(long change) {
     account.add(change);

@@ -31,6 +31,8 @@ import java.util.function.Predicate;
  * <ol>
  *   <li>An id gets a new instance only after {@link #onStopped} of the previous one.
  *   <li>A call is either refused or {@linkplain #take taken}, once, and in the order of its id.
+ *   <li>A cast is confirmed once it is queued for a running instance. It is then kept until an
+ *       instance takes it, or is left to the successor of its shard.
  *   <li>Only an id with an instance, a call or a recent failed start takes memory.
  * </ol>
  *
@@ -38,7 +40,7 @@ import java.util.function.Predicate;
  */
 public final class EntityStates<C extends EntityStates.Call> {
 
-  /** How many calls may wait for one id, so that it leaves the inbox of its shard to the others. */
+  /** How many unanswered calls may wait for one id, so that its shard has room for the others. */
   public static final int MAX_WAITING = 10_000;
 
   /** Of how many ids the failed starts are remembered. */
@@ -85,6 +87,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     private long overdueAt;
     private boolean confirmed;
 
+    /** The instance whose start has sent this cast, or null. */
+    private Instance ofStart;
+
     /** Identifies its turn in the chains of further calls. It is positive. */
     protected abstract long number();
 
@@ -98,12 +103,27 @@ public final class EntityStates<C extends EntityStates.Call> {
       return false;
     }
 
+    /** The memory that it takes while it waits. */
+    protected long bytes() {
+      return 0;
+    }
+
+    /** Whether its id may queue it behind so many bytes, and still leave room for other ids. */
+    protected boolean fitsBehind(long bytes) {
+      return true;
+    }
+
     /** When its caller stops waiting. */
     protected abstract long deadline();
 
     /** Whether it is a cast whose sender has its answer. */
     public final boolean isConfirmed() {
       return confirmed;
+    }
+
+    /** Marks a cast that an earlier shard has confirmed. */
+    protected final void setConfirmed() {
+      confirmed = true;
     }
   }
 
@@ -114,6 +134,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** Starts keep failing or hang, and many are still open. */
     OUTAGE,
     TOO_MANY_CALLS,
+    TOO_MANY_BYTES,
     /** It has waited for too long to be answered in time. */
     LATE,
     /** It would wait for a turn that has caused it. */
@@ -122,6 +143,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     START_FAILED,
     /** Its shard has stopped, and the next one can take it. */
     SHARD_STOPPED,
+    /** Its shard has stopped, and the next one gets a later cast first. */
+    OVERTAKEN,
     /** The instance has taken it, and was stopped before it had answered. */
     INTERRUPTED,
     /** The instance has taken it, and has failed. */
@@ -134,8 +157,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** Starts an instance, and reports {@link #onStarted} or {@link #onFailed}. */
     Instance start(Entity<C> entity, long token, C first);
 
-    /** Tells the sender of a cast that it will be taken. */
+    /** Answers the sender of a cast, and keeps it for the next shard until it is taken. */
     void confirm(C cast);
+
+    /** Whether the shard is stopping for one that will get its confirmed casts. */
+    boolean hasSuccessor();
 
     /** Fails a call. The cause is that of the failure of its entity, or else null. */
     void refuse(C call, Refusal reason, Cause cause);
@@ -183,6 +209,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The idle entities that wait for their turn to stop. */
     private final Line<C> leaving = new Line<>();
 
+    /** The ids that have stopped with casts for the next shard. A later call must follow those. */
+    private final Map<String, Entity<C>> vacated = new HashMap<>();
+
     private int queuedStops;
     private boolean renewing;
     private boolean vacating;
@@ -215,6 +244,10 @@ public final class EntityStates<C extends EntityStates.Call> {
     private Instance instance;
     private Queue<C> waiting;
     private Collection<C> open;
+    private long waitingBytes;
+
+    /** How many of the waiting calls have a sender that waits for them. */
+    private int unanswered;
 
     /** The last waiting call that is {@linkplain Call#isAwaited awaited}, or null. */
     private volatile C awaited;
@@ -255,7 +288,26 @@ public final class EntityStates<C extends EntityStates.Call> {
       return awaited != null;
     }
 
+    private void add(C call) {
+      leftInVain = waiting == null ? 0 : leftInVain;
+      waiting = waiting == null ? new ArrayDeque<>(1) : waiting;
+      waiting.add(call);
+      waitingBytes += call.bytes();
+      unanswered += call.isConfirmed() ? 0 : 1;
+      if (call.isAwaited() && !call.isConfirmed()) {
+        awaited = call;
+      }
+    }
+
     private void onRemoved(C call) {
+      waitingBytes -= call.bytes();
+      if (!call.isConfirmed()) {
+        onAnswered(call);
+      }
+    }
+
+    private void onAnswered(C call) {
+      unanswered--;
       if (awaited == call) {
         awaited = null;
       }
@@ -382,33 +434,36 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   public synchronized void onCall(Shard<C> shard, String id, C call, long now) {
     if (shard.closed) {
-      shard.effects.refuse(call, Refusal.SHARD_STOPPED, null);
+      if (!call.isConfirmed()) {
+        shard.effects.refuse(call, Refusal.SHARD_STOPPED, null);
+      }
       return;
     }
     Entity<C> entity = shard.entities.get(id);
     if (entity == null) {
-      entity = new Entity<>(id, shard);
+      entity = shard.vacated.containsKey(id) ? shard.vacated.remove(id) : new Entity<>(id, shard);
       shard.entities.put(id, entity);
       ids++;
     }
     boolean cycle = waitsForItself(entity, call);
-    if (cycle && !call.isCast()) {
+    if (call.isConfirmed()) {
+      entity.add(call);
+    } else if (cycle && !call.isCast()) {
       shard.effects.refuse(call, Refusal.CYCLE, null);
-    } else if (entity.waiting != null && entity.waiting.size() >= MAX_WAITING) {
+    } else if (entity.unanswered >= MAX_WAITING) {
       shard.effects.refuse(call, Refusal.TOO_MANY_CALLS, null);
+    } else if (entity.waiting != null && !call.fitsBehind(entity.waitingBytes)) {
+      shard.effects.refuse(call, Refusal.TOO_MANY_BYTES, null);
     } else {
-      if (cycle) {
-        confirm(shard, call);
-      }
       ((Call) call).timeout = call.deadline() - now;
-      entity.leftInVain = entity.waiting == null ? 0 : entity.leftInVain;
-      entity.waiting = entity.waiting == null ? new ArrayDeque<>(1) : entity.waiting;
-      entity.waiting.add(call);
-      if (call.isAwaited()) {
-        entity.awaited = call;
+      entity.add(call);
+      // A start() or a stop() may wait for the confirmation of its own cast.
+      if (call.isCast() && (entity.phase == Phase.RUNNING || cycle)) {
+        ((Call) call).ofStart = entity.phase == Phase.STARTING ? entity.instance : null;
+        confirm(entity, call);
       }
-      advance(entity, now);
     }
+    advance(entity, now);
   }
 
   /** The turn of the start or of the stop of the instance that was started for a call. */
@@ -425,11 +480,10 @@ public final class EntityStates<C extends EntityStates.Call> {
         && call.cameFrom(entity.open.iterator().next().number());
   }
 
-  private void confirm(Shard<C> shard, C cast) {
-    if (!cast.isConfirmed()) {
-      ((Call) cast).confirmed = true;
-      shard.effects.confirm(cast);
-    }
+  private void confirm(Entity<C> entity, C cast) {
+    cast.setConfirmed();
+    entity.onAnswered(cast);
+    entity.shard.effects.confirm(cast);
   }
 
   private static boolean isExpired(Call call, long now) {
@@ -467,9 +521,6 @@ public final class EntityStates<C extends EntityStates.Call> {
         entity.open = limits.interleaved() ? new LinkedHashSet<>() : new ArrayList<>(1);
       }
       entity.open.add(call);
-      if (call.isCast()) {
-        confirm(entity.shard, call);
-      }
     }
     advance(entity, now);
     return call;
@@ -477,9 +528,17 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   private boolean mayTake(Entity<C> entity) {
     return entity.phase == Phase.RUNNING
-        && entity.waiting != null
+        && hasWork(entity)
         && !entity.retiring
         && (entity.open == null || limits.interleaved());
+  }
+
+  /** A shard that has a successor leaves it the casts behind which nobody waits. */
+  private boolean hasWork(Entity<C> entity) {
+    return entity.waiting != null
+        && (entity.unanswered > 0
+            || !entity.shard.vacating
+            || !entity.shard.effects.hasSuccessor());
   }
 
   private long overdueAt(Call call, long now) {
@@ -506,6 +565,13 @@ public final class EntityStates<C extends EntityStates.Call> {
       crowdedSince = OptionalLong.empty();
       entity.phase = Phase.RUNNING;
       entity.backOff = null;
+      if (entity.unanswered > 0) {
+        for (C call : entity.waiting) {
+          if (call.isCast() && !call.isConfirmed()) {
+            confirm(entity, call);
+          }
+        }
+      }
       advance(entity, now);
     }
   }
@@ -523,7 +589,9 @@ public final class EntityStates<C extends EntityStates.Call> {
               ? FIRST_BACK_OFF
               : Math.min(2 * entity.backOff.delay(), MAX_BACK_OFF);
       entity.backOff = new BackOff(delay, now + delay, Cause.of(cause.learned(), cause.message()));
-      refuseWaiting(entity, any -> true, Refusal.START_FAILED, cause);
+      // The next start sends its own casts again.
+      Predicate<Call> lost = call -> !call.confirmed || call.ofStart == instance;
+      refuseWaiting(entity, lost, Refusal.START_FAILED, cause);
     }
     refuseOpen(entity, Refusal.FAILED, cause);
     beginStop(entity, now).terminate();
@@ -666,14 +734,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     List.copyOf(shard.entities.values()).forEach(entity -> advance(entity, now));
   }
 
-  /**
-   * Stops the entities that the drain of a shard has left. They first finish the casts that are
-   * confirmed.
-   */
+  /** Stops the entities that the drain of a shard has left. They first finish their open casts. */
   public synchronized void close(Shard<C> shard, long now) {
     for (Entity<C> entity : beginClose(shard)) {
-      refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.SHARD_STOPPED, null);
-      if (entity.phase == Phase.STARTING && entity.waiting == null) {
+      returnWaiting(entity);
+      if (entity.phase == Phase.STARTING) {
         beginStop(entity, now).terminate();
       } else if (entity.open != null && !entity.open.stream().allMatch(Call::isCast)) {
         refuseOpen(entity, Refusal.INTERRUPTED, null);
@@ -692,7 +757,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       terminated.putIfAbsent(shard, now + limits.stopTimeout().toNanos());
     }
     for (Entity<C> entity : beginClose(shard)) {
-      refuseWaiting(entity, any -> true, Refusal.SHARD_STOPPED, null);
+      returnWaiting(entity);
       refuseOpen(entity, Refusal.INTERRUPTED, null);
       if (entity.phase == Phase.STARTING) {
         beginStop(entity, now).terminate();
@@ -703,10 +768,26 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
+  /** Returns the calls to their senders. The confirmed casts are kept for the next shard. */
+  private void returnWaiting(Entity<C> entity) {
+    int casts = entity.waiting == null ? 0 : entity.waiting.size() - entity.unanswered;
+    for (C call : Objects.requireNonNullElse(entity.waiting, List.<C>of())) {
+      entity.onRemoved(call);
+      if (call.isConfirmed()) {
+        casts--;
+      } else {
+        entity.shard.effects.refuse(
+            call, casts > 0 ? Refusal.OVERTAKEN : Refusal.SHARD_STOPPED, null);
+      }
+    }
+    entity.waiting = null;
+  }
+
   private List<Entity<C>> beginClose(Shard<C> shard) {
     if (shard.entities.isEmpty()) {
       release(shard);
     }
+    shard.vacated.clear();
     shard.closed = true;
     shard.vacating = true;
     return List.copyOf(shard.entities.values());
@@ -760,7 +841,9 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void checkDeadlines(Entity<C> entity, long now) {
-    refuseWaiting(entity, call -> isExpired(call, now), Refusal.EXPIRED, null);
+    if (entity.unanswered > 0) {
+      refuseWaiting(entity, call -> isExpired(call, now), Refusal.EXPIRED, null);
+    }
     if (entity.phase == Phase.STARTING && now - entity.due >= 0) {
       entity.instance.onOverdue(true);
     } else if (entity.phase == Phase.STOPPING
@@ -791,7 +874,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   private void advanceRunning(Entity<C> entity, long now) {
-    boolean hasCalls = entity.open != null || entity.waiting != null;
+    boolean hasCalls = entity.open != null || hasWork(entity);
     if (entity.retiring && entity.open == null) {
       beginStop(entity, now).stop();
     } else if (hasCalls) {
@@ -813,8 +896,11 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (starting >= MAX_STARTING_IN_OUTAGE && isOutage(now)) {
       refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.OUTAGE, null);
     }
-    if (entity.waiting == null) {
+    if (!hasWork(entity)) {
       awaitingRoom.remove(entity);
+      if (entity.waiting != null) {
+        entity.shard.vacated.put(entity.id, entity);
+      }
       if (entity.backOff == null || entity.shard.vacating) {
         forget(entity);
         return;
@@ -860,8 +946,10 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (idle.size > evictions) {
       evictions++;
     } else if (stopping + idle.size <= awaitingRoom.size()) {
-      refuseWaiting(entity, any -> true, Refusal.NO_ROOM, null);
-      advanceAsleep(entity, now);
+      refuseWaiting(entity, call -> !call.isConfirmed(), Refusal.NO_ROOM, null);
+      if (!hasWork(entity)) {
+        advanceAsleep(entity, now);
+      }
       return;
     }
     awaitingRoom.add(entity);
@@ -917,7 +1005,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
-  private void refuseWaiting(Entity<C> entity, Predicate<C> which, Refusal reason, Cause cause) {
+  private void refuseWaiting(
+      Entity<C> entity, Predicate<? super C> which, Refusal reason, Cause cause) {
     for (int left = entity.waiting == null ? 0 : entity.waiting.size(); left > 0; left--) {
       C call = entity.waiting.remove();
       if (which.test(call)) {

@@ -185,12 +185,19 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
 
   @Override
   public void confirm(Turn cast) {
+    cast.keep();
     later(() -> cast.answer(null));
+  }
+
+  @Override
+  public boolean hasSuccessor() {
+    return actor.gate().lifecycle().hasSuccessor();
   }
 
   @Override
   public void refuse(Turn call, Refusal reason, Cause cause) {
     boolean dropped = call.isConfirmed() && reason != Refusal.FAILED;
+    call.release();
     later(
         () -> {
           Declined refusal = refusal(call, reason, cause);
@@ -226,6 +233,11 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
               FailureKind.BUSY,
               busy,
               "%s is busy: %s calls are already queued".formatted(name, EntityStates.MAX_WAITING));
+      case TOO_MANY_BYTES ->
+          declined(
+              FailureKind.BUSY,
+              busy,
+              name + " is busy: its queued messages have reached their share of the JVM's memory");
       case LATE ->
           declined(
               FailureKind.BUSY,
@@ -244,6 +256,11 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
           new Declined(
               Outcome.refused(AskReply.Refused.stopping(host.name(), Ranks.of(address.rank())))
                   .asReturned());
+      case OVERTAKEN ->
+          declined(
+              FailureKind.RANK_DOWN,
+              Outcome.NO_CODE,
+              name + " was stopped before it had begun the call, and later casts have passed it");
       case INTERRUPTED ->
           new Declined(
               Outcome.failed(FailureKind.RANK_DOWN, name + " was stopped before it had answered"));

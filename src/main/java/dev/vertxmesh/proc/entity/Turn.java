@@ -31,6 +31,9 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   /** Null until it is taken, and once it has ended. */
   private volatile Runnable onEnd;
 
+  /** Null unless its inbox keeps it as a confirmed cast. */
+  private volatile Envelope kept;
+
   /** A message that has not passed an inbox gets {@code defaultDeadline}. */
   Turn(Message<Object> message, String mesh, String id, boolean cast, long defaultDeadline) {
     this.message = message;
@@ -40,6 +43,10 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     this.id = id;
     this.cast = cast || !LocalMessage.expectsReply(message);
     this.deadline = envelope == null ? defaultDeadline : envelope.deadlineOr(defaultDeadline);
+    if (!LocalMessage.expectsReply(message)) {
+      setConfirmed();
+      keep();
+    }
   }
 
   String id() {
@@ -59,6 +66,16 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   @Override
   protected boolean isAwaited() {
     return headers().contains(AwaitedCalls.HEADER);
+  }
+
+  @Override
+  protected long bytes() {
+    return envelope == null ? 0 : envelope.bytes();
+  }
+
+  @Override
+  protected boolean fitsBehind(long bytes) {
+    return envelope == null || envelope.inboxHasRoom(bytes);
   }
 
   @Override
@@ -108,7 +125,20 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
 
   // Answers
 
+  /** Has its inbox count it, and pass it to the next shard, until it is {@link #release}d. */
+  void keep() {
+    kept = envelope == null ? null : envelope.keep();
+  }
+
+  void release() {
+    if (kept != null) {
+      kept.release();
+      kept = null;
+    }
+  }
+
   void begin(Runnable end) {
+    release();
     onEnd = end;
     ServedCall.begin(this);
   }

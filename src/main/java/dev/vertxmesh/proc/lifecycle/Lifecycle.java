@@ -46,6 +46,7 @@ public final class Lifecycle<M extends InboxMessage> {
 
   private final boolean singleton;
   private volatile Phase phase = Phase.SERVING;
+  private volatile boolean hasSuccessor;
   private boolean tracksInbox;
   private int overtakenCasts;
   private int unansweredAsks;
@@ -181,6 +182,15 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   // The rank
+
+  /** Notes that the instance is stopped for a move or a restart. */
+  public void expectSuccessor() {
+    hasSuccessor = true;
+  }
+
+  public boolean hasSuccessor() {
+    return hasSuccessor;
+  }
 
   /** Whether a stop-first successor may start. */
   public boolean isReleased() {

@@ -123,6 +123,11 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   public void confirm(Call cast) {}
 
   @Override
+  public boolean hasSuccessor() {
+    return true;
+  }
+
+  @Override
   public void refuse(Call call, Refusal reason, Cause cause) {
     refusals.add(reason);
   }
@@ -495,21 +500,79 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(latest).containsKey("d");
   }
 
-  @Test
-  void castToItselfIsConfirmedAtOnceAndTakenBeforeItsShardStops() {
-    Verticle verticle = running("a");
-    Call turn = verticle.take();
+  private Call cast(String id) {
     Call cast = new Call();
     cast.cast = true;
-    cast.origin = turn.number();
-    states.onCall(shard, "a", cast, now);
-    assertThat(cast.isConfirmed()).isTrue();
-    states.onAnswered(verticle.entity, turn, now);
+    states.onCall(shard, id, cast, now);
+    return cast;
+  }
+
+  @Test
+  void castIsConfirmedOnceItsEntityRunsAndThenNeverExpires() {
+    List<Call> casts = new ArrayList<>(List.of(cast("a")));
+    Verticle verticle = latest.get("a");
+    assertThat(casts.get(0).isConfirmed()).isFalse();
+    states.onStarted(verticle.entity, verticle, now);
+    IntStream.range(0, 2 * EntityStates.MAX_WAITING).forEach(n -> casts.add(cast("a")));
+    assertThat(casts).allMatch(Call::isConfirmed);
+
+    for (Call cast : casts) {
+      assertThat(verticle.take()).isSameAs(cast);
+      pass(100);
+      states.onAnswered(verticle.entity, cast, now);
+    }
+
+    assertThat(refusals).isEmpty();
+  }
+
+  @Test
+  void confirmedCastWaitsForRoom() {
+    states = withAtMost(1);
+    Verticle first = idle("a");
+    Call cast = cast("a");
+    call("b");
+    refusals.clear();
+    states.onFailed(first.entity, first, THROWN, now);
+    call("b");
+    states.onStopped(first.entity, first, now);
+    pass(100);
+    assertThat(latest.get("a")).isSameAs(first);
+
+    latest.get("b").failAndGo();
+    pass(100);
+
+    Verticle second = latest.get("a");
+    states.onStarted(second.entity, second, now);
+    assertThat(second.take()).isSameAs(cast);
+  }
+
+  @Test
+  void callForAVacatedIdFollowsTheCastsThatItHasLeft() {
+    Verticle first = idle("a");
+    Call cast = cast("a");
+    AtomicBoolean vacated = new AtomicBoolean();
+    states.vacate(shard, now, () -> vacated.set(true));
+    assertThat(first.take()).isNull();
+    states.onStopped(first.entity, first, now);
+    assertThat(vacated).isTrue();
+
+    assertThat(running("a").take()).isSameAs(cast);
+  }
+
+  @Test
+  void closedShardFinishesAnOpenCastAndReturnsOnlyTheAsksThatNoCastFollows() {
+    Verticle verticle = idle("a");
+    Call open = cast("a");
+    verticle.take();
+    call("a");
+    cast("a");
+    call("a");
 
     states.close(shard, now);
-    assertThat(verticle.take()).isSameAs(cast);
+
+    assertThat(refusals).containsExactly(Refusal.OVERTAKEN, Refusal.SHARD_STOPPED);
     assertThat(verticle.stopping).isFalse();
-    states.onAnswered(verticle.entity, cast, now);
+    states.onAnswered(verticle.entity, open, now);
     assertThat(verticle.stopping).isTrue();
     assertThat(empty).isFalse();
     states.onStopped(verticle.entity, verticle, now);
