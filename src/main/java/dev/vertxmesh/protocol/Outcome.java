@@ -167,6 +167,10 @@ public record Outcome(
     return new Outcome(kind, ranks, body, other, code, problem, end, reach, epoch, details);
   }
 
+  public Outcome withProblem(String other) {
+    return new Outcome(kind, ranks, body, failure, code, other, end, reach, epoch, details);
+  }
+
   public Outcome inEpoch(long stated) {
     return new Outcome(
         kind, ranks, body, failure, code, problem, end, reach, Optional.of(stated), details);

@@ -432,6 +432,25 @@ class OnDemandTest {
   }
 
   @Test
+  void timeoutNamesTheNameTheIdAndTheMethod() {
+    DeliveryOptions brief = new DeliveryOptions().setSendTimeout(100);
+    EntityMesh counters = counters(new EntityOptions());
+    mesh.supervise("single", () -> new Tally("single")).await();
+    counter("a").token().await();
+
+    assertThat(failureOf(mesh.proxy(name, Counter.class, "a", brief).hold()))
+        .hasMessageStartingWith(name + "[a].hold: ");
+    assertThat(failureOf(mesh.proxy(name, Counter.class, "a", brief).token()))
+        .hasMessageStartingWith(name + "[a].token: ");
+    assertThat(failureOf(counters.ask("a", "?", String.class, brief)))
+        .hasMessageStartingWith(name + "[a]: ");
+    assertThat(failureOf(mesh.proxy("single", Counter.class, brief).hold()))
+        .hasMessageStartingWith("single.hold: ");
+    held.complete();
+    mesh.withdraw("single").await();
+  }
+
+  @Test
   void failedWorkerHasNoSuccessorWhileItsThreadRuns() {
     EntityMesh counters = counters(on(ThreadingModel.WORKER));
     assertThat(failureOf(counter("a").block())).hasMessageContaining("it blocks");

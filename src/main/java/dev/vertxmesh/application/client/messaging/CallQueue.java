@@ -152,7 +152,7 @@ public final class CallQueue {
       QueuedCall call = new QueuedCall(outbox.nextCall(), content, target, keyId, waiting, promise);
       call.addressFor(mesh);
       LocalActor.of(caller).ifPresent(sender -> onCallOf(sender, call, mesh, promise.future()));
-      Optional<Outcome> refusal = account.reserve(call.heapBytes());
+      Optional<Outcome> refusal = call.reserve(account);
       if (refusal.isPresent()) {
         call.refuse(refusal.get());
       } else if (shortcut == null || !offer(call, mesh, shortcut, lane)) {
@@ -201,7 +201,7 @@ public final class CallQueue {
     call.onRelease(
         () -> {
           shortcuts.leave(lane);
-          account.add(-call.heapBytes());
+          call.free(account);
         });
   }
 
@@ -215,7 +215,7 @@ public final class CallQueue {
             occupy(lane, call);
             Contexts.dispatch(context, () -> onReturned(call, mesh, shortcut, part, outcome));
           } else {
-            account.add(-call.heapBytes());
+            call.free(account);
             completeOnSender(call, outcome);
           }
         };

@@ -1,6 +1,7 @@
 package dev.vertxmesh.application.client.messaging;
 
 import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.MeshEvent.Subject;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
@@ -58,6 +59,10 @@ final class QueuedCall extends Call {
   private ActorMessenger addressed;
 
   private List<Map.Entry<String, String>> headers;
+
+  /** Its key, if its memory counts for that; otherwise null. */
+  private String countedKey;
+
   private long era;
   private String keyId;
   private int keyRank;
@@ -148,6 +153,16 @@ final class QueuedCall extends Call {
 
   void markOvertaken() {
     overtaken = true;
+  }
+
+  /** Reserves its memory, or returns why it is refused. */
+  Optional<Outcome> reserve(SenderBudget.Account account) {
+    countedKey = account.countsKeys() ? target.key() : null;
+    return account.reserve(countedKey, heapBytes());
+  }
+
+  void free(SenderBudget.Account account) {
+    account.release(countedKey, heapBytes());
   }
 
   /** Sets what frees its memory and its lane. */
@@ -265,7 +280,7 @@ final class QueuedCall extends Call {
   void finish(List<Outcome> all, Throwable failure) {
     release();
     queue.onFinished(this);
-    if (failure != null || target.ranks() != null || all.get(0).succeeded()) {
+    if (failure != null || all.size() != 1 || all.get(0).succeeded()) {
       promise.complete(all, failure);
       return;
     }
@@ -278,9 +293,35 @@ final class QueuedCall extends Call {
       }
     }
     if (unserved && mesh != null) {
-      queue.explain(outcome).onSuccess(explained -> promise.complete(List.of(explained)));
+      queue.explain(outcome).onSuccess(this::failWith);
     } else {
-      promise.complete(List.of(outcome));
+      failWith(outcome);
     }
+  }
+
+  /** A timeout can arise at any step of its way, and only its sender knows all about the call. */
+  private void failWith(Outcome outcome) {
+    boolean timedOut =
+        outcome.failure() == FailureKind.TIMEOUT
+            || (outcome.failure() == FailureKind.RANK_DOWN && System.nanoTime() - deadline() >= 0);
+    promise.complete(
+        List.of(
+            timedOut && outcome.ranks().size() <= 1
+                ? outcome.withProblem(describe(outcome.ranks()) + ": " + outcome.problem())
+                : outcome));
+  }
+
+  /** Its name, its key or its rank, and its method, as in {@code rooms[lobby].post}. */
+  private String describe(Ranks rank) {
+    StringBuilder text = new StringBuilder(queue.name());
+    if (target.key() != null) {
+      text.append('[').append(LogText.escape(target.key())).append(']');
+    } else if (!rank.isEmpty() && mesh != null && mesh.destination().size() > 1) {
+      text.append('[').append(rank).append(']');
+    }
+    headers.stream()
+        .filter(header -> header.getKey().equals(Headers.ACTION))
+        .forEach(method -> text.append('.').append(method.getValue()));
+    return text.toString();
   }
 }

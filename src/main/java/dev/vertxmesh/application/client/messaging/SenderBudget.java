@@ -4,12 +4,15 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.Outcome;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Divides the memory for pending calls among the names. A name may hold three times as much as it
- * leaves free, so flooded names tend to equal shares, and room remains for the others. Thread-safe.
+ * leaves free, so flooded names tend to equal shares, and room remains for the others. A key must
+ * also leave as much free as it holds, for the other keys of its name. Thread-safe.
  */
 final class SenderBudget {
 
@@ -53,8 +56,20 @@ final class SenderBudget {
 
     private final AtomicLong own = new AtomicLong();
 
-    /** Reserves memory for a call, or returns why it is refused. */
-    Optional<Outcome> reserve(long size) {
+    /** The bytes of the keys that hold any. */
+    private final Map<String, Long> keys = new ConcurrentHashMap<>();
+
+    /** Whether it holds so much that it is worth the time to count calls by their keys. */
+    boolean countsKeys() {
+      return own.get() > limit / 16;
+    }
+
+    /**
+     * Reserves memory for a call, or returns why it is refused.
+     *
+     * @param key null unless the call counts for one
+     */
+    Optional<Outcome> reserve(String key, long size) {
       long maxCall = Math.min(queueLimit(), MAX_CALL_BYTES);
       if (size > maxCall) {
         return Optional.of(
@@ -68,16 +83,24 @@ final class SenderBudget {
       }
       long held = own.addAndGet(size);
       long free = limit - total.addAndGet(size);
-      if (held <= 3 * free || held <= (free + limit / 4) / RESERVE_SHARES) {
+      long ofKey = key == null ? 0 : keys.merge(key, size, Long::sum) - size;
+      if (held <= 3 * (free - ofKey) || held <= (free + limit / 4) / RESERVE_SHARES) {
         return Optional.empty();
       }
-      add(-size);
+      release(key, size);
       return Optional.of(busy(total.get()));
     }
 
     void add(long change) {
       own.addAndGet(change);
       total.addAndGet(change);
+    }
+
+    void release(String key, long size) {
+      add(-size);
+      if (key != null) {
+        keys.computeIfPresent(key, (same, held) -> held == size ? null : held - size);
+      }
     }
   }
 }

@@ -259,6 +259,10 @@ final class WaitingCalls {
     return call.isByName() ? explain(outcome) : Future.succeededFuture(outcome);
   }
 
+  String name() {
+    return name.text();
+  }
+
   private Outcome timedOut(String what) {
     return Outcome.failed(FailureKind.TIMEOUT, what.formatted(name.text()) + " in time");
   }

@@ -20,7 +20,7 @@ class SenderBudgetTest {
 
   private static int fill(Account account, long size) {
     int calls = 0;
-    while (account.reserve(size).isEmpty()) {
+    while (account.reserve(null, size).isEmpty()) {
       calls++;
     }
     return calls;
@@ -32,7 +32,7 @@ class SenderBudgetTest {
     Stream.generate(budget::newAccount).limit(80).forEach(account -> fill(account, size));
 
     assertThat(budget.held()).isBetween(LIMIT * 3 / 4, LIMIT * 5 / 4);
-    assertThat(budget.newAccount().reserve(30_000)).isEmpty();
+    assertThat(budget.newAccount().reserve(null, 30_000)).isEmpty();
   }
 
   @Test
@@ -50,13 +50,27 @@ class SenderBudgetTest {
     assertThat(ofSecond).isBetween(ofFirst - 5, ofFirst + 5);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 100})
+  void floodedKeysLeaveRoomForTheOtherKeysOfTheirName(int flooded) {
+    Account name = budget.newAccount();
+    for (int call = 0; call < 20_000; call++) {
+      name.reserve(name.countsKeys() ? "hot-" + call % flooded : null, 10_000);
+    }
+
+    assertThat(name.reserve("hot-0", 10_000)).isPresent();
+    for (int key = 0; key < 20; key++) {
+      assertThat(name.reserve("other-" + key, 10_000)).isEmpty();
+    }
+  }
+
   @Test
   void callThatCanNeverFitIsNotCalledBusy() {
-    Outcome refusal = budget.newAccount().reserve(LIMIT / 2 + 1).orElseThrow();
+    Outcome refusal = budget.newAccount().reserve(null, LIMIT / 2 + 1).orElseThrow();
 
     assertThat(refusal.failure()).isEqualTo(FailureKind.CODEC);
     assertThat(refusal.problem()).contains("32769 KiB", "limit of 32768 KiB", "in parts");
-    assertThat(budget.newAccount().reserve(LIMIT / 2)).isEmpty();
+    assertThat(budget.newAccount().reserve(null, LIMIT / 2)).isEmpty();
   }
 
   @Test
