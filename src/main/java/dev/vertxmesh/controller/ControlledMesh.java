@@ -580,6 +580,7 @@ final class ControlledMesh implements MeshLifecycle, PlanRunner.Listener {
     barrier.close();
     stopParts();
     owner.close();
+    events.close();
     scope.meters().close();
     succession.close();
   }

@@ -7,6 +7,7 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.proc.ProcAgent;
 import io.vertx.core.DeploymentOptions;
@@ -23,8 +24,11 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -44,6 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 public class BadInputTest {
 
   private static final AtomicInteger NAMES = new AtomicInteger();
+  private static final Pattern SUMMARY = Pattern.compile("negative amount \\(restarts: (\\d+)\\)");
 
   /** The amounts that the verticles have begun to process, by their address. */
   private static final Map<String, Queue<Integer>> BEGUN = new ConcurrentHashMap<>();
@@ -231,6 +236,30 @@ public class BadInputTest {
   @Tag("timed")
   void burstsOfBadMessagesToAllKindsAtOnce() {
     sendBurst(clients(Kind.values()));
+  }
+
+  @Test
+  void eventsOfABurstAreSummarized() {
+    String address = newAddress("summarized");
+    ActorMesh actors = deploy(Kind.SINGLETON, address);
+    List<MeshEvent> events = new CopyOnWriteArrayList<>();
+    actors.subscribe(events::add).await();
+
+    sendBurst(List.of(new Client(address, amount -> actors.ask(0, amount))));
+
+    await()
+        .until(() -> events.stream().mapToInt(BadInputTest::failuresIn).sum(), sum -> sum == 300);
+    assertThat(events).hasSizeLessThan(300);
+    assertThat(events.get(0).kind()).isEqualTo(MeshEvent.Kind.FAILED);
+    assertThat(events).filteredOn(event -> !event.isWarning()).last().matches(MeshEvent::isBack);
+  }
+
+  private static int failuresIn(MeshEvent event) {
+    Matcher summary = SUMMARY.matcher(event.cause().message());
+    if (event.kind() == MeshEvent.Kind.THREW && summary.find()) {
+      return Integer.parseInt(summary.group(1));
+    }
+    return event.isFailure() ? 1 : 0;
   }
 
   /** The restarts take 30 s, which is longer than messages wait for a successor. */

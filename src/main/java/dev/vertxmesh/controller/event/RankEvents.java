@@ -53,6 +53,7 @@ public final class RankEvents {
   private final ControllerContext scope;
   private final MeshMeters meters;
   private final Outage outage;
+  private final RestartSummary summary;
 
   /** When restarts were decided recently. */
   private final Deque<Duration> restarts = new ArrayDeque<>();
@@ -82,6 +83,17 @@ public final class RankEvents {
     this.scope = mesh.scope();
     this.meters = new MeshMeters(mesh, publisher.log(), () -> unreachable.size());
     this.outage = new Outage(mesh, publisher);
+    this.summary = new RestartSummary(scope.scheduler(), publisher.log(), this::onSummary);
+  }
+
+  private void onSummary(MeshEvent summarized) {
+    if (mesh.phase() == Phase.RUNNING) {
+      owner.send(publisher.publish(summarized));
+    }
+  }
+
+  public void close() {
+    summary.close();
   }
 
   public Outage outage() {
@@ -213,7 +225,7 @@ public final class RankEvents {
     if (end.published() && mesh.phase() != Phase.ENDED && (!stopping || event.isFailure())) {
       if (!mesh.isUp()) {
         publisher.log().record(event, scope.now());
-      } else {
+      } else if (!summary.omits(event)) {
         Desired desired = mesh.desired();
         notices.add(
             event,
@@ -268,9 +280,12 @@ public final class RankEvents {
           default -> Level.INFO;
         };
     publisher.logRanks(level, ranks, () -> what + ": " + cause.message());
-    notices.add(
-        publisher.announcement(kind, status, ranks, cause).ofIncarnation(incarnation),
-        !mesh.desired().isStoppedByOwner(ranks));
+    Ranks published = summary.published(kind, ranks);
+    if (!published.isEmpty() || ranks.isEmpty()) {
+      notices.add(
+          publisher.announcement(kind, status, published, cause).ofIncarnation(incarnation),
+          !mesh.desired().isStoppedByOwner(ranks));
+    }
   }
 
   /**
