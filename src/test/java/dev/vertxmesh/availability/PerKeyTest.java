@@ -379,6 +379,24 @@ class PerKeyTest {
   }
 
   @Test
+  void restartsOfThousandsOfKeysQueue() {
+    List<String> keys = IntStream.range(0, 3_000).mapToObj(number -> "k" + number).toList();
+    put(keys.toArray(String[]::new));
+    devices.refresh().await();
+    ledger.clear();
+
+    Future.all(keys.stream().map(devices::restart).toList()).await();
+
+    assertThat(ledger.stream().sorted())
+        .isEqualTo(
+            keys.stream()
+                .flatMap(key -> Stream.of("start " + key, "stop " + key))
+                .sorted()
+                .toList());
+    assertThat(log.list).noneMatch(line -> line.getLevel() == Level.WARN);
+  }
+
+  @Test
   void messagesToANewKeyKeepTheirOrderThroughARestart() {
     put("d");
     devices.refresh().await();

@@ -248,7 +248,8 @@ final class KeyRequests {
                       earlier.stream()
                           .filter(rank -> idAt(before, rank).equals(idAt(after, rank)))
                           .toArray());
-              return awaitApplied(unapplied(), others, scope.now().plus(COMMAND_TIMEOUT));
+              Wait wait = applied -> loop.await(applied, START_PATIENCE);
+              return awaitApplied(unapplied(), others, wait, scope.now().plus(COMMAND_TIMEOUT));
             });
   }
 
@@ -276,15 +277,20 @@ final class KeyRequests {
     }
     loop.requireRoom();
     Ranks awaited = ranks.get();
-    return loop.edit(
-            intent ->
-                intent.with(
-                    intent
-                        .desired()
-                        .restart(
-                            new Desired.RestartRequest(
-                                ranks.get(), mesh.assignments().incarnation(), reason, 0))))
-        .compose(stored -> awaitApplied(awaited, Ranks.none(), scope.now().plus(COMMAND_TIMEOUT)));
+    Future<Void> stored =
+        loop.request(
+            desired ->
+                desired.restart(
+                    new Desired.RestartRequest(
+                        ranks.get(), mesh.assignments().incarnation(), reason, 0)));
+    Wait wait = applied -> loop.watch(awaited, applied, START_PATIENCE);
+    return stored.compose(
+        done -> awaitApplied(awaited, Ranks.none(), wait, scope.now().plus(COMMAND_TIMEOUT)));
+  }
+
+  /** Waits for a condition, for {@link #START_PATIENCE} at most. */
+  private interface Wait {
+    Future<Boolean> until(PlanLoop.Condition condition);
   }
 
   /** The removed keys that may still run, and the new or changed ones before their first start. */
@@ -308,13 +314,13 @@ final class KeyRequests {
   /**
    * Waits for {@code ranks}, but not for stuck ones among {@code others}, which are older edits.
    */
-  private Future<Ack> awaitApplied(Ranks ranks, Ranks others, Duration deadline) {
+  private Future<Ack> awaitApplied(Ranks ranks, Ranks others, Wait wait, Duration deadline) {
     Supplier<Ranks> pending =
         () ->
             unapplied()
                 .intersect(ranks)
                 .minus(others.isEmpty() ? others : others.intersect(held()));
-    return loop.await(any -> pending.get().isEmpty(), START_PATIENCE)
+    return wait.until(any -> pending.get().isEmpty())
         .compose(
             applied -> {
               Ranks left = pending.get();
@@ -341,7 +347,7 @@ final class KeyRequests {
                                     .stream())
                         .collect(Collectors.toSet());
               }
-              return awaitApplied(left, others, deadline);
+              return awaitApplied(left, others, wait, deadline);
             });
   }
 }

@@ -65,10 +65,6 @@ public record MeshCommands(
     return code.because("'" + scope().displayName() + "' " + predicate);
   }
 
-  private Future<Void> edit(UnaryOperator<Desired> change) {
-    return loop.edit(intent -> intent.with(change.apply(intent.desired())));
-  }
-
   void requireStartable(String purpose) {
     requireRunning();
     if (members.steps().whyNotKillable().isPresent()) {
@@ -138,10 +134,11 @@ public record MeshCommands(
     requireQuorum();
     members.steps().onStopRequested(ranks);
     publisher.logLater(Level.INFO, ranks.named() + ": running → stopping: " + stop.reason());
-    return edit(desired ->
-            desired.stop(
-                new Desired.StopRequest(
-                    ranks.intersect(desired.shape().ranks()), stop, request.byOwner())))
+    return loop.request(
+            desired ->
+                desired.stop(
+                    new Desired.StopRequest(
+                        ranks.intersect(desired.shape().ranks()), stop, request.byOwner())))
         .compose(
             stored ->
                 loop.await(
@@ -163,20 +160,21 @@ public record MeshCommands(
                     .multipliedBy(sequentialRestarts));
     long stopDeadline = given.map(Deadlines::forAnswers).map(Duration::toMillis).orElse(0L);
     publisher.logLater(Level.INFO, ranks.named() + ": restart: " + request.reason());
-    return edit(desired ->
-            desired.restart(
-                new Desired.RestartRequest(
-                    ranks.intersect(desired.shape().ranks()),
-                    mesh.assignments().incarnation(),
-                    request.reason(),
-                    stopDeadline)))
+    return loop.request(
+            desired ->
+                desired.restart(
+                    new Desired.RestartRequest(
+                        ranks.intersect(desired.shape().ranks()),
+                        mesh.assignments().incarnation(),
+                        request.reason(),
+                        stopDeadline)))
         .compose(stored -> loop.await(failures -> hasRestarted(ranks, failures), deadline))
         .map(
             over -> {
               // Fail only for old instances that still run. The returned state shows ranks that are
               // down, but would not reveal those instances.
               Ranks old =
-                  restarting(ranks).intersect(mesh.ranks(slot -> slot.status() == Status.RUNNING));
+                  mesh.slots().ranks(restarting(ranks), slot -> slot.status() == Status.RUNNING);
               if (!old.isEmpty()) {
                 throw unfinished("restart", old);
               }
@@ -185,7 +183,10 @@ public record MeshCommands(
   }
 
   private Ranks restarting(Ranks ranks) {
-    return mesh.desired().restarting().union(mesh.ranks(SlotState::isPending)).intersect(ranks);
+    return mesh.desired()
+        .restarting()
+        .intersect(ranks)
+        .union(mesh.slots().ranks(ranks, SlotState::isPending));
   }
 
   private boolean hasRestarted(Ranks ranks, List<Plan.Failure> failures) {
@@ -434,7 +435,10 @@ public record MeshCommands(
         resized.size() == currentShape.size()
             ? Future.succeededFuture()
             : shapeFor(currentShape, request.dimension(), request.size())
-                .compose(next -> edit(desired -> scale(desired, currentShape, next)));
+                .compose(
+                    next ->
+                        loop.edit(
+                            intent -> intent.with(scale(intent.desired(), currentShape, next))));
     Ranks added = resized.ranks().minus(mesh.assignments().announced().ranks());
     return stored
         .compose(done -> loop.await(failures -> hasScaled(resized, added, failures), deadline))

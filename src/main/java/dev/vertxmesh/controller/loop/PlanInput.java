@@ -5,6 +5,7 @@ import dev.vertxmesh.controller.port.PlanLoop.Intent;
 import dev.vertxmesh.controller.stored.Versions;
 import dev.vertxmesh.model.Phase;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.model.reconciler.Observed.Drain;
 import dev.vertxmesh.model.reconciler.Observed.Report;
@@ -33,9 +34,10 @@ import java.util.function.UnaryOperator;
  */
 public final class PlanInput implements PlanLoop {
 
-  /** Each plan checks all commands that wait. */
+  /** So many commands may wait, and more in a mesh that has enough ranks. */
   private static final int MAX_COMMANDS = 1_000;
 
+  private static final int MAX_COMMANDS_PER_RANK = 2;
   private static final int FEW_RANKS = 32;
   private static final int MAX_REPORTS_PER_PLAN = 500;
   private static final int MAX_SLOTS_PER_PLAN = 2_000;
@@ -52,6 +54,10 @@ public final class PlanInput implements PlanLoop {
   /** The members whose answers to a poll are among the reports. */
   private final List<Predicate<Member>> answered = new ArrayList<>();
 
+  /** The requests of the last edit, until its write begins. */
+  private List<UnaryOperator<Desired>> requests = new ArrayList<>();
+
+  private Future<Void> requestsStored = Future.succeededFuture();
   private Optional<Runnable> planner = Optional.empty();
   private boolean running;
   private boolean again;
@@ -103,10 +109,17 @@ public final class PlanInput implements PlanLoop {
     }
     reports.addAll(observed);
     Duration pause = pause();
+    if (pause.isZero()) {
+      runSoon();
+    } else {
+      runAfter(pause);
+    }
+  }
+
+  /** In a large mesh, the inputs that are already queued share one plan. */
+  private void runSoon() {
     if (!isLarge()) {
       run();
-    } else if (!pause.isZero()) {
-      runAfter(pause);
     } else if (!queued && deferred == Scheduler.NO_TIMER) {
       queued = true;
       mesh.scope().scheduler().execute(this::runQueued);
@@ -196,6 +209,33 @@ public final class PlanInput implements PlanLoop {
 
   @Override
   public Future<Void> edit(UnaryOperator<Intent> change) {
+    requests = new ArrayList<>();
+    return commit(change, this::run);
+  }
+
+  @Override
+  public Future<Void> request(UnaryOperator<Desired> change) {
+    if (!requests.isEmpty() && !requestsStored.isComplete()) {
+      requests.add(change);
+      return requestsStored;
+    }
+    List<UnaryOperator<Desired>> shared = new ArrayList<>(List.of(change));
+    requests = shared;
+    Future<Void> stored = commit(intent -> apply(shared, intent), this::runSoon);
+    requestsStored = requests == shared ? stored : requestsStored;
+    return stored;
+  }
+
+  private Intent apply(List<UnaryOperator<Desired>> shared, Intent intent) {
+    requests = requests == shared ? new ArrayList<>() : requests;
+    Desired desired = intent.desired();
+    for (UnaryOperator<Desired> change : shared) {
+      desired = change.apply(desired);
+    }
+    return intent.with(desired);
+  }
+
+  private Future<Void> commit(UnaryOperator<Intent> change, Runnable plan) {
     mesh.edits++;
     return succession
         .commit(
@@ -208,16 +248,18 @@ public final class PlanInput implements PlanLoop {
         .andThen(
             done -> {
               mesh.edits--;
-              run();
+              plan.run();
             });
   }
 
   @Override
   public void requireRoom() {
-    if (mesh.edits + waiters.commands() >= MAX_COMMANDS) {
+    int limit = Math.max(MAX_COMMANDS, MAX_COMMANDS_PER_RANK * mesh.assignments.extent().ranks());
+    // The requests share one edit.
+    if (mesh.edits + Math.max(0, requests.size() - 1) + waiters.size() >= limit) {
       throw ErrorCode.UNAVAILABLE.because(
           "%s commands already wait for '%s': send this one again once they have completed"
-              .formatted(MAX_COMMANDS, mesh.scope().displayName()));
+              .formatted(limit, mesh.scope().displayName()));
     }
   }
 
@@ -239,7 +281,7 @@ public final class PlanInput implements PlanLoop {
   @Override
   public Future<Boolean> await(Condition condition, Duration deadline) {
     Future<Boolean> reached = waiters.add(condition, deadline);
-    run();
+    runSoon();
     return reached;
   }
 

@@ -89,8 +89,8 @@ public final class Waiters {
             });
   }
 
-  int commands() {
-    return commands.size();
+  int size() {
+    return waiters.size();
   }
 
   void onPlan(Ranks changed, List<Plan.Failure> failures) {

@@ -52,6 +52,12 @@ public interface PlanLoop {
    */
   Future<Void> edit(UnaryOperator<Intent> change);
 
+  /**
+   * As {@link #edit}, for a change that refuses nothing. Such changes share their write while they
+   * wait for it, so thousands may be requested at once.
+   */
+  Future<Void> request(UnaryOperator<Desired> change);
+
   /** Refuses a further command while too many wait to be stored or carried out. */
   void requireRoom();
 

@@ -7,6 +7,7 @@ import dev.vertxmesh.model.reconciler.Deployment.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -132,7 +133,11 @@ public record Desired(
     Ranks ranks = request.stop().kill() ? request.ranks() : request.ranks().minus(stopped());
     List<StopRequest> all = new ArrayList<>(stops(others -> others.minus(ranks)));
     if (!ranks.isEmpty()) {
-      all.add(new StopRequest(ranks, request.stop(), request.byOwner()));
+      addOrJoin(
+          all,
+          ranks,
+          StopRequest::ranks,
+          some -> new StopRequest(some, request.stop(), request.byOwner()));
     }
     return requesting(shape, all, restarts(others -> others.minus(request.ranks())));
   }
@@ -162,9 +167,25 @@ public record Desired(
     List<RestartRequest> all = new ArrayList<>(restarts(others));
     Ranks ranks = request.ranks().minus(vacant());
     if (!ranks.isEmpty()) {
-      all.add(new RestartRequest(ranks, request.upTo(), request.reason(), request.stopDeadline()));
+      addOrJoin(
+          all,
+          ranks,
+          RestartRequest::ranks,
+          some ->
+              new RestartRequest(some, request.upTo(), request.reason(), request.stopDeadline()));
     }
     return requesting(shape, stops(others), all);
+  }
+
+  /** Adds a request. It joins the last one if only their ranks differ. */
+  private static <R> void addOrJoin(
+      List<R> all, Ranks ranks, Function<R, Ranks> ranksOf, Function<Ranks, R> request) {
+    R last = all.isEmpty() ? null : all.get(all.size() - 1);
+    if (last != null && last.equals(request.apply(ranksOf.apply(last)))) {
+      all.set(all.size() - 1, request.apply(ranksOf.apply(last).union(ranks)));
+    } else {
+      all.add(request.apply(ranks));
+    }
   }
 
   /**
