@@ -134,7 +134,10 @@ public final class WorkingDirectories {
       String service, ServiceDefinition definition, Optional<Path> upload, Path directory)
       throws IOException {
     EarlierLayout.choose(versions(service), Set.of(directory.getFileName().toString()));
-    UserDirectory.make(directory);
+    // A link leads to a volume.
+    if (!Files.isSymbolicLink(directory)) {
+      UserDirectory.make(directory);
+    }
     // The files come first, because they take the place of those in the archive.
     WorkingDirectory.ship(definition.files(), directory);
     if (upload.isPresent() && Program.isArchive(upload.get())) {

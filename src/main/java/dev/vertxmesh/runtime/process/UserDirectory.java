@@ -135,12 +135,19 @@ public final class UserDirectory {
     }
   }
 
-  /** Deletes a directory recursively. */
+  /** Deletes a directory recursively, except for what is mounted in it and the paths to that. */
   public static void delete(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.deleteIfExists(file);
+    delete(directory, Mounts.below(directory));
+  }
+
+  private static void delete(Path entry, List<Path> mounts) throws IOException {
+    if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS) && !mounts.contains(entry)) {
+      for (Path child : list(entry)) {
+        delete(child, mounts);
       }
+    }
+    if (mounts.stream().noneMatch(mount -> mount.startsWith(entry))) {
+      Files.deleteIfExists(entry);
     }
   }
 

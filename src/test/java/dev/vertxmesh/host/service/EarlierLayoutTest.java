@@ -1,8 +1,11 @@
 package dev.vertxmesh.host.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.vertxmesh.protocol.service.ServiceDefinition;
+import dev.vertxmesh.real.Lan;
 import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.service.artifact.Jars;
 import java.io.IOException;
@@ -19,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -230,5 +234,64 @@ class EarlierLayoutTest {
     install(false);
     Files.createFile(folder.resolve("state"));
     assertThat(orders()).startsWithRaw(services()).hasContent("3 orders");
+  }
+
+  @Test
+  @Tag("slow")
+  void mountedVolumesStayInUse() throws Exception {
+    temporary = folder.resolve("unused");
+    assumeTrue(Lan.isPermitted(), "a mount namespace needs root");
+    Process jvm =
+        new ProcessBuilder(
+                "unshare",
+                "--mount",
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                folder.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(jvm.getInputStream().readAllBytes(), UTF_8);
+    assertThat(jvm.waitFor()).as(output).isZero();
+  }
+
+  /** Runs in a mount namespace of its own. */
+  public static void main(String[] arguments) throws Exception {
+    for (boolean isInMemory : new boolean[] {true, false}) {
+      for (String point : List.of("till@1a/data", "till@1a/data/orders", "till@1a", "till", "")) {
+        EarlierLayoutTest test = new EarlierLayoutTest();
+        test.folder = Files.createTempDirectory(Path.of(arguments[0]), "a case");
+        test.moveWithVolume(isInMemory, point);
+      }
+    }
+  }
+
+  private static void run(String... command) throws Exception {
+    assertThat(new ProcessBuilder(command).inheritIO().start().waitFor()).isZero();
+  }
+
+  private void moveWithVolume(boolean isInMemory, String point) throws Exception {
+    install(isInMemory);
+    write(services().resolve("blog/posts"), "2 posts");
+    Path mounted = services().resolve(point);
+    Path volume = folder.resolve("volume");
+    run("cp", "-a", mounted.toString(), volume.toString());
+    run("mount", "--bind", volume.toString(), mounted.toString());
+    start("till").close();
+    Files.writeString(orders(), "4 orders");
+    if (!point.equals("till")) {
+      assertThat(volume.resolve(Path.of(point).relativize(Path.of("till@1a/data/orders"))))
+          .hasContent("4 orders");
+    }
+
+    // That deletes all but the volume, as a new container does.
+    reboot();
+    assertThat(orders()).hasContent("4 orders");
+    assertThat(start().prepare("blog", PLAIN, Optional.empty()).resolve("posts"))
+        .hasContent("2 posts");
+    assertThat(folder.resolve("state/services.1/.mesh-earlier")).doesNotExist();
+    run("umount", mounted.toString());
+    reboot();
   }
 }
