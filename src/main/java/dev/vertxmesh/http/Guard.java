@@ -15,6 +15,8 @@ import io.vertx.ext.web.handler.WebAuthn4JHandler;
 import io.vertx.ext.web.sstore.LocalSessionStore;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -39,6 +41,9 @@ final class Guard {
 
   /** The key of whether a request had a user before the guard. */
   private static final String HAD_USER = "dev.vertxmesh.had-user";
+
+  /** The key of the authentication handlers that the guard has called. */
+  private static final String PASSED_BY = "dev.vertxmesh.passed-by";
 
   private static final String ADMITS_ALL =
       "this guard would admit everybody who is logged in to the application, because it takes the"
@@ -106,7 +111,14 @@ final class Guard {
   }
 
   private void judge(RoutingContext request) {
-    handler.handle(request.put(HAD_USER, request.user() != null));
+    Set<Class<?>> passedBy = ConcurrentHashMap.newKeySet();
+    Runnable noteLogins = () -> passedBy.addAll(callingAuthenticationHandlers());
+    request.put(HAD_USER, request.user() != null).put(PASSED_BY, passedBy);
+    handler.handle(hasForeignUser(request) ? view(request, request, noteLogins) : request);
+  }
+
+  private static RoutingContext view(RoutingContext context, RoutingContext request, Runnable onCall) {
+    return new GuardView(context, request, Guard::isAuthenticationOfVertx, onCall).create();
   }
 
   /**
@@ -114,18 +126,17 @@ final class Guard {
    * check a role. It is asked again only if it has left the decision to an authentication handler.
    */
   private void review(RoutingContext request) {
-    List<Class<?>> passedBy =
-        request.get(HAD_USER, false) && hasForeignUser(request)
-            ? callingAuthenticationHandlers()
-            : List.of();
-    if (passedBy.isEmpty()) {
+    Set<Class<?>> passedBy = request.get(PASSED_BY);
+    // On the module path, the guard has had no view.
+    passedBy.addAll(callingAuthenticationHandlers());
+    if (passedBy.isEmpty() || !request.get(HAD_USER, false) || !hasForeignUser(request)) {
       rememberLogin(request);
     } else if (passedBy.stream().anyMatch(Guard::mayTakeUserFromSession)) {
       refuseGuard(request);
     } else {
       judgeAlone(
           request,
-          alone -> new GuardView(alone, request, Guard::isAuthenticationOfVertx).create(),
+          alone -> view(alone, request, () -> {}),
           alone -> refuseRequestOrGuard(request, alone));
     }
   }
@@ -135,7 +146,7 @@ final class Guard {
         .anyMatch(login -> login.isAssignableFrom(type));
   }
 
-  /** The authentication handlers on the stack, between {@link #judge} and {@link #review}. */
+  /** The authentication handlers on the stack that the guard has called. */
   private static List<Class<?>> callingAuthenticationHandlers() {
     return STACK.walk(
         frames ->

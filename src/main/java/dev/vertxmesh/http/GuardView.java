@@ -11,10 +11,14 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A routing context without a user and a session, in which the application's own code still finds
- * those of the request. Only the authentication handlers must not.
+ * The routing context as a guard sees it. If {@code context} has no user and no session, the
+ * application's own code still finds those of the request. Only the authentication handlers must
+ * not.
+ *
+ * @param onCall runs in each call of the view
  */
-record GuardView(RoutingContext alone, RoutingContext request, Predicate<Class<?>> authenticates)
+record GuardView(
+    RoutingContext context, RoutingContext request, Predicate<Class<?>> authenticates, Runnable onCall)
     implements InvocationHandler {
 
   private static final StackWalker STACK =
@@ -23,7 +27,7 @@ record GuardView(RoutingContext alone, RoutingContext request, Predicate<Class<?
   /** A sub-router needs all interfaces of a context, so there is no view if one is not exported. */
   RoutingContext create() {
     Class<?>[] interfaces =
-        Stream.<Class<?>>iterate(alone.getClass(), Objects::nonNull, Class::getSuperclass)
+        Stream.<Class<?>>iterate(context.getClass(), Objects::nonNull, Class::getSuperclass)
             .flatMap(type -> Arrays.stream(type.getInterfaces()))
             .distinct()
             .toArray(Class<?>[]::new);
@@ -31,18 +35,19 @@ record GuardView(RoutingContext alone, RoutingContext request, Predicate<Class<?
     return Arrays.stream(interfaces)
             .allMatch(one -> one.getModule().isExported(one.getPackageName(), own))
         ? (RoutingContext)
-            Proxy.newProxyInstance(alone.getClass().getClassLoader(), interfaces, this)
-        : alone;
+            Proxy.newProxyInstance(context.getClass().getClassLoader(), interfaces, this)
+        : context;
   }
 
   @Override
   public Object invoke(Object view, Method method, Object[] arguments) throws Throwable {
+    onCall.run();
     try {
-      Object result = method.invoke(alone, arguments);
+      Object result = method.invoke(context, arguments);
       if (result == null && method.getName().matches("user|session") && !isAuthenticating()) {
         return method.invoke(request);
       }
-      return result == alone ? view : result;
+      return result == context ? view : result;
     } catch (InvocationTargetException thrown) {
       throw thrown.getCause();
     }

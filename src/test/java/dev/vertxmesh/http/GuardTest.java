@@ -134,6 +134,12 @@ class GuardTest {
     return cookies.getCookieStore().getCookies().stream().map(Object::toString).toList();
   }
 
+  private Handler<RoutingContext> followedByAStep(AuthenticationHandler login) {
+    Router steps = Router.router(vertx);
+    steps.route().handler(login).handler(request -> vertx.setTimer(1, due -> request.next()));
+    return steps::handleContext;
+  }
+
   private Handler<RoutingContext> withPassword(String kind) {
     Router steps = Router.router(vertx);
     steps.route().handler(basic);
@@ -144,13 +150,14 @@ class GuardTest {
       case "wrapped" -> request -> basic.handle(request.put("area", "operations"));
       case "session" ->
           request -> basic.handle(request.put("staff", request.session().get("staff")));
+      case "step" -> followedByAStep(basic);
       case "later" -> request -> vertx.setTimer(1, due -> basic.handle(request));
       default -> steps::handleContext;
     };
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"plain", "any", "all", "wrapped", "session", "later", "router"})
+  @ValueSource(strings = {"plain", "any", "all", "wrapped", "session", "later", "router", "step"})
   void customerNeedsThePasswordAndStaysACustomer(String kind) {
     mount("/mesh/", withPassword(kind));
     get("/login/carl");
@@ -263,6 +270,22 @@ class GuardTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .asString()
         .contains("/mesh/", "AuthorizationHandler");
+  }
+
+  @Test
+  void loginThatAnAsynchronousStepFollowsDoesNotAdmitACustomer() {
+    mount("/form/", followedByAStep(form));
+    mount(
+        "/own/",
+        followedByAStep(
+            SimpleAuthenticationHandler.create()
+                .authenticate(
+                    request ->
+                        vertx.timer(1).compose(due -> Future.failedFuture(new HttpException(403))))));
+    get("/login/carl");
+
+    assertThat(get("/form/").statusCode()).isEqualTo(403);
+    assertThat(get("/own/").statusCode()).isEqualTo(403);
   }
 
   @Test
