@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * A cron expression as in crontab(5), with an optional first field for the seconds. A day field may
- * be {@code ?}, which means {@code *}, and a comment may follow.
+ * be {@code ?}, which means {@code *}, and a comment may follow. Spring and Quartz have six fields
+ * too, so six fields that select other days there are refused.
  *
  * <p>Changes of the clocks are handled as in cron(8). A job with a fixed hour and minute runs at
  * the change if its time is left out, and only the first time if it is repeated. Any other job
@@ -75,6 +77,10 @@ public final class Cron implements Timetable {
     weekdays = CronField.DAY_OF_WEEK.parse(fields.get(5));
     eitherDay = !fields.get(3).startsWith("*") && !fields.get(5).startsWith("*");
     fixedTime = !fields.get(1).startsWith("*") && !fields.get(2).startsWith("*");
+    List<String> written = List.of(given.split(" ", -1));
+    if (written.size() == fields.size()) {
+      refuseAmbiguousDays(written);
+    }
     // Refuses a date that never comes, by the zone's lasting rules.
     next(Instant.parse("2100-01-01T00:00:00Z"));
   }
@@ -87,6 +93,35 @@ public final class Cron implements Timetable {
     if (expression.startsWith("@every")) {
       throw new IllegalArgumentException(
           "@every is not supported: pass a Duration, such as Duration.ofMinutes(5), instead of the cron expression");
+    }
+  }
+
+  private void refuseAmbiguousDays(List<String> fields) {
+    String expression = String.join(" ", fields);
+    String weekday = fields.get(5).toLowerCase(Locale.ROOT);
+    if (eitherDay) {
+      throw new IllegalArgumentException(
+          "'%s' is ambiguous: Spring needs both day fields to match, and crontab either. For either, write five fields: '%s'. For both, write '%s *', and check the day of week of plannedTime() in the job"
+              .formatted(
+                  expression,
+                  String.join(" ", fields.subList(1, 6)),
+                  String.join(" ", fields.subList(0, 5))));
+    }
+    if (IntStream.rangeClosed(1, 7).allMatch(this::matchesWeekday)) {
+      return;
+    }
+    // Quartz needs a question mark, and has no day 0.
+    boolean mayBeQuartz = fields.get(3).equals("?") && !weekday.matches("(.*[,-])?0+\\b.*");
+    if (weekday.matches(mayBeQuartz ? ".*/.*" : "(.*,)?(\\*|sun)/.*")) {
+      throw new IllegalArgumentException(
+          "'%s' is ambiguous: Spring, Quartz and crontab count the steps of the day of week differently. List the days by name, as in MON,WED,FRI"
+              .formatted(expression));
+    }
+    if (mayBeQuartz && weekday.matches(".*\\d.*")) {
+      throw new IllegalArgumentException(
+          "'%s' is ambiguous: day 1 is Sunday in Quartz, and Monday in Spring and crontab. Name the days: %s as in Quartz, or %s as in the others"
+              .formatted(
+                  expression, CronField.withDayNames(weekday, 1), CronField.withDayNames(weekday, 0)));
     }
   }
 
@@ -162,9 +197,12 @@ public final class Cron implements Timetable {
   }
 
   private boolean matchesDay(LocalDateTime time) {
-    int weekday = time.getDayOfWeek().getValue();
-    boolean ofWeek = weekdays.get(weekday) || weekdays.get(weekday % 7);
+    boolean ofWeek = matchesWeekday(time.getDayOfWeek().getValue());
     boolean ofMonth = days.get(time.getDayOfMonth());
     return eitherDay ? ofWeek || ofMonth : ofWeek && ofMonth;
+  }
+
+  private boolean matchesWeekday(int weekday) {
+    return weekdays.get(weekday) || weekdays.get(weekday % 7);
   }
 }

@@ -59,6 +59,14 @@ enum CronField {
     return values;
   }
 
+  /** Replaces the numbers in a day of week field without steps, where Sunday has that number. */
+  static String withDayNames(String field, int sunday) {
+    return Pattern.compile("\\d+")
+        .matcher(field)
+        .replaceAll(day -> DAYS.get((Integer.parseInt(day.group()) - sunday) % DAYS.size()))
+        .toUpperCase(Locale.ROOT);
+  }
+
   private List<String> names() {
     return switch (this) {
       case MONTH -> MONTHS;

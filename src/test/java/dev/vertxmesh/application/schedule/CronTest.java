@@ -96,7 +96,9 @@ class CronTest {
               .limit(4)
               .map(time -> time.toInstant(ZoneOffset.UTC))
               .toList();
-      if (expected.isEmpty()) {
+      if (!second.text().isEmpty() && isAmbiguous(day, weekday)) {
+        assertThatThrownBy(() -> new Cron(text, ZoneOffset.UTC)).hasMessageContaining("ambiguous");
+      } else if (expected.isEmpty()) {
         assertThatThrownBy(() -> new Cron(text, ZoneOffset.UTC))
             .hasMessageContaining("never comes");
       } else {
@@ -108,6 +110,12 @@ class CronTest {
             .isEqualTo(expected.get(2));
       }
     }
+  }
+
+  private static boolean isAmbiguous(Field day, Field weekday) {
+    boolean isDaily = weekday.values().stream().map(value -> value % 7).distinct().count() == 7;
+    return (day.text().charAt(0) != '*' && weekday.text().charAt(0) != '*')
+        || (weekday.text().contains("*/") && !isDaily);
   }
 
   private static boolean isDay(LocalDate date, Field day, Field weekday) {
@@ -138,6 +146,12 @@ class CronTest {
       0 3 1 * ? # purge | 0 3 1 * *
       @daily #a b c d   | 0 0 * * *
       0 0 30 2 mon      | 0 0 * 2 1
+      0 0 9 * * 1-5     | 0 9 * * mon-fri
+      0 0 9 ? * MON-FRI | 0 9 * * 1-5
+      0 0 9 ? * 0,6     | 0 9 * * sat-sun
+      0 0 9 ? * 1-7     | 0 9 * * *
+      0 0 9 1/1 * ?     | 0 9 * * */1
+      0 0 9 */2 * MON   | 0 9 */2 * 1
       """)
   void meansTheSame(String one, String other) {
     assertThat(times(new Cron(one, ZoneOffset.UTC), Instant.EPOCH, 20))
@@ -168,6 +182,13 @@ class CronTest {
       0 0 * 1jan *        | the month field
       0 0 * * 8           | the day of week field
       0 0 * * 1#2         | the day of week field
+      0 0 9 1-7 * MON     | five fields: '0 9 1-7 * MON'. For both, write '0 0 9 1-7 * *'
+      0 0 9 13 * 5        | ambiguous
+      0 0 9 ? * 2-6       | MON-FRI as in Quartz, or TUE-SAT as
+      0 0 9 ? * 1,7       | SUN,SAT as in Quartz, or MON,SUN as
+      0 0 9 ? * mon,4     | MON,WED as in Quartz
+      0 0 9 * * */2       | by name
+      0 0 9 ? * 2/2       | by name
       0 0 * *             | five fields
       0 0 0 * * * 2030    | five fields
       ? 3 * * *           | the minute field
