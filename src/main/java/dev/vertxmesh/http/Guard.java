@@ -117,7 +117,8 @@ final class Guard {
     handler.handle(hasForeignUser(request) ? view(request, request, noteLogins) : request);
   }
 
-  private static RoutingContext view(RoutingContext context, RoutingContext request, Runnable onCall) {
+  private static RoutingContext view(
+      RoutingContext context, RoutingContext request, Runnable onCall) {
     return new GuardView(context, request, Guard::isAuthenticationOfVertx, onCall).create();
   }
 

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * @param onCall runs in each call of the view
  */
 record GuardView(
-    RoutingContext context, RoutingContext request, Predicate<Class<?>> authenticates, Runnable onCall)
+    RoutingContext context,
+    RoutingContext request,
+    Predicate<Class<?>> authenticates,
+    Runnable onCall)
     implements InvocationHandler {
 
   private static final StackWalker STACK =

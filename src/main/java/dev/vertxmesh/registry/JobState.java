@@ -12,7 +12,8 @@ import java.util.Optional;
  *
  * @param schedule the text of the timetable from which {@code next} was computed; empty if a
  *     crowded record has left it out
- * @param settled no planned time up to this one may be claimed any more; it never goes back
+ * @param settled no planned time up to this one may be claimed any more. It goes back only if a job
+ *     is resumed after a clock was ahead
  * @param next the first planned time after that
  * @param last the latest run. While it is running, this is its claim
  * @param failed a planned run that is to be repeated

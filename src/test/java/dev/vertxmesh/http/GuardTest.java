@@ -281,7 +281,9 @@ class GuardTest {
             SimpleAuthenticationHandler.create()
                 .authenticate(
                     request ->
-                        vertx.timer(1).compose(due -> Future.failedFuture(new HttpException(403))))));
+                        vertx
+                            .timer(1)
+                            .compose(due -> Future.failedFuture(new HttpException(403))))));
     get("/login/carl");
 
     assertThat(get("/form/").statusCode()).isEqualTo(403);

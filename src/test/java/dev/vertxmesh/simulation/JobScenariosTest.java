@@ -295,7 +295,10 @@ class JobScenariosTest extends Scenario {
     assertThat(plannedSeconds())
         .map(time -> time / 3600)
         .isEqualTo(catchUp ? List.of(1L, 2L, 3L, 4L) : List.of(3L, 4L));
-    assertThat(job.reports(Outcome.SKIPPED)).hasSize(catchUp ? 0 : 1);
+    assertThat(job.reports(Outcome.SKIPPED))
+        .hasSize(catchUp ? 1 : 2)
+        .filteredOn(run -> run.message().contains("a clock has already shown"))
+        .hasSize(1);
   }
 
   @Test

@@ -121,7 +121,9 @@ public final class Cron implements Timetable {
       throw new IllegalArgumentException(
           "'%s' is ambiguous: day 1 is Sunday in Quartz, and Monday in Spring and crontab. Name the days: %s as in Quartz, or %s as in the others"
               .formatted(
-                  expression, CronField.withDayNames(weekday, 1), CronField.withDayNames(weekday, 0)));
+                  expression,
+                  CronField.withDayNames(weekday, 1),
+                  CronField.withDayNames(weekday, 0)));
     }
   }
 

@@ -18,6 +18,8 @@ final class JobDraft {
   /** How late a handover or the first start may make a run before its time counts as missed. */
   private static final Duration HANDOVER_TIME = Duration.ofSeconds(10);
 
+  private static final Duration TOLERATED_SKEW = Duration.ofMinutes(1);
+
   private final Job job;
   private final long token;
   private final Instant now;
@@ -94,6 +96,10 @@ final class JobDraft {
     if (pause && isDue()) {
       skip(next, "the job was paused before it had run the times up to " + now);
     }
+    if (!pause && isHeldByClock()) {
+      settled = now;
+      settle(now);
+    }
     if (paused != pause) {
       settle(now);
     }
@@ -117,6 +123,22 @@ final class JobDraft {
       settle(time);
       start(time, 1, false);
     }
+  }
+
+  /** Whether a clock that was ahead has settled times which have neither run nor come. */
+  private boolean isHeldByClock() {
+    return settled.isAfter(now.plus(TOLERATED_SKEW)) && job.timetable().next(now).isBefore(settled);
+  }
+
+  /** The report of the times that do not run because a clock was ahead, if there are any. */
+  Optional<RunReport> heldByClock() {
+    if (paused || !isHeldByClock()) {
+      return Optional.empty();
+    }
+    String why =
+        "the job does not run until %s, because a clock has already shown %s. Correct the clocks of the machines, and resume the job"
+            .formatted(next, settled);
+    return Optional.of(job.skipped(job.timetable().next(now), token, why));
   }
 
   private boolean isDue() {

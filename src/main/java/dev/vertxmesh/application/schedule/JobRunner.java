@@ -42,7 +42,6 @@ public final class JobRunner {
 
   private static final Duration STORE_RETRY = Duration.ofMillis(250);
   private static final Duration WARNING_DELAY = Duration.ofSeconds(5);
-  private static final Duration TOLERATED_SKEW = Duration.ofMinutes(1);
 
   /** How long a graceful stop waits for a write. */
   private static final Duration LAST_WRITE_TIME = Duration.ofSeconds(5);
@@ -125,6 +124,7 @@ public final class JobRunner {
   private boolean storing;
   private boolean stopping;
   private boolean warned;
+  private boolean isHeldByClock;
 
   /** Whether it is still working off the times that a handover or the first start has delayed. */
   private boolean afterHandover;
@@ -209,10 +209,19 @@ public final class JobRunner {
       write(draft);
     } else if (!stopping) {
       afterHandover &= running;
+      reportClock(draft.heldByClock().filter(any -> !running));
       timer = scheduler.after(idleTime(stored.get()), this::step);
     } else if (!running) {
       close();
     }
+  }
+
+  /** Fails the job once, and again after a triggered run, whose success has cleared that. */
+  private void reportClock(Optional<RunReport> held) {
+    if (held.isPresent() && !isHeldByClock) {
+      instance.report(held.get(), Optional.of(new IllegalStateException(held.get().message())));
+    }
+    isHeldByClock = held.isPresent();
   }
 
   /** Whether the state was not stored today. */
@@ -280,22 +289,12 @@ public final class JobRunner {
   }
 
   private JobState read(String text) {
-    Instant now = job.get().now();
     if (text.isEmpty()) {
-      return begin(job.get(), now);
+      return begin(job.get(), job.get().now());
     }
-    JobState state =
-        JobState.read(text)
-            .orElseThrow(
-                () -> new IllegalStateException("a later release has stored it: upgrade this JVM"));
-    if (state.settled().isAfter(now.plus(TOLERATED_SKEW))) {
-      LOG.warn(
-          "{} waits until {}, because a clock has already shown {}. Check the clocks of the machines",
-          name,
-          state.next(),
-          state.settled());
-    }
-    return state;
+    return JobState.read(text)
+        .orElseThrow(
+            () -> new IllegalStateException("a later release has stored it: upgrade this JVM"));
   }
 
   /**
@@ -402,6 +401,7 @@ public final class JobRunner {
     Promise<Void> result = Promise.promise();
     Call call = new Call(scheduler.currentExecutor(), result, Promise.promise(), Promise.promise());
     running = true;
+    isHeldByClock = false;
     latestCall = Optional.of(call);
     long timeout =
         scheduler.after(

@@ -160,7 +160,8 @@ final class JobVerticle extends VerticleBase implements JobRunner.Instance {
         switch (run.outcome()) {
           // A timeout is logged and published as the failure of this verticle.
           case RUNNING, SUCCEEDED, TIMED_OUT -> Level.DEBUG;
-          case INTERRUPTED, SKIPPED -> Level.WARN;
+          case INTERRUPTED -> Level.WARN;
+          case SKIPPED -> cause.isPresent() ? Level.ERROR : Level.WARN;
           case FAILED -> Level.ERROR;
         };
     if (level != Level.DEBUG) {

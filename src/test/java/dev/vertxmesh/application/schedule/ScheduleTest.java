@@ -468,4 +468,37 @@ class ScheduleTest {
 
     assertThat(mesh.list().await()).isEmpty();
   }
+
+  @Test
+  void clockThatWasAheadFailsTheJobUntilItIsResumed() throws InterruptedException {
+    ScheduledJob job = mesh.schedule("tick", "*/2 * * * * *", options, this::note).await();
+    job.running().await();
+    BlockingQueue<RunReport> skipped = new LinkedBlockingQueue<>();
+    now.set(THREE);
+    assertThat(runs.take().plannedTime()).isEqualTo(THREE);
+    job.onRun(
+            run -> {
+              if (run.message().contains("a clock")) {
+                skipped.add(run);
+              }
+            })
+        .await();
+
+    now.set(MIDNIGHT.plusSeconds(5));
+    assertThat(skipped.take().message()).contains("until 2030-01-01T03:00:02Z", "resume the job");
+    assertThat(job.resume().await().nextRun()).contains(MIDNIGHT.plusSeconds(6));
+    now.set(MIDNIGHT.plusSeconds(6));
+    assertThat(runs.take().plannedTime()).isEqualTo(MIDNIGHT.plusSeconds(6));
+    assertThat(skipped).isEmpty();
+  }
+
+  @Test
+  void resumeDoesNotRepeatARunThatWasOnlyEarly() throws InterruptedException {
+    ScheduledJob job = daily(this::note);
+    now.set(THREE);
+    runs.take();
+    now.set(MIDNIGHT);
+
+    assertThat(job.resume().await().nextRun()).contains(THREE.plus(Duration.ofDays(1)));
+  }
 }
