@@ -6,6 +6,7 @@ import dev.vertxmesh.model.KeyState;
 import dev.vertxmesh.model.Status;
 import io.vertx.core.Context;
 import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,11 +62,21 @@ public final class EntityMessages {
         own ->
             own.getKey().equalsIgnoreCase(ID)
                 || (own.getKey().equalsIgnoreCase(OPERATION) && own.getValue().equals(CAST)));
-    headers.add(Map.entry(ID, id));
+    // Half of a surrogate pair would reach another JVM as '?'. Every shard refuses an empty id.
+    headers.add(Map.entry(ID, isUnicode(id) ? id : ""));
     if (action == Action.CAST) {
       headers.add(Map.entry(OPERATION, CAST));
     }
     return headers;
+  }
+
+  private static boolean isUnicode(String id) {
+    for (int index = 0; index < id.length(); index++) {
+      if (Character.isSurrogate(id.charAt(index))) {
+        return StandardCharsets.UTF_8.newEncoder().canEncode(id);
+      }
+    }
+    return true;
   }
 
   /** Whether these headers make an ask of a shard a cast for its entity. */

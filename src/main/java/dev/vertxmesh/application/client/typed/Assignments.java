@@ -1,5 +1,6 @@
 package dev.vertxmesh.application.client.typed;
 
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -38,27 +39,50 @@ final class Assignments {
     }
   }
 
+  /** The call of a setter. */
+  interface Setting {
+    void run() throws IOException;
+  }
+
   /** Jackson passes no context to a property whose value it has buffered. */
-  private static final ThreadLocal<List<Assignment>> CURRENT = new ThreadLocal<>();
+  private static final ThreadLocal<Assignments> CURRENT = new ThreadLocal<>();
+
+  private final List<Assignment> all = new ArrayList<>();
+  private final List<Setting> refused = new ArrayList<>();
 
   private Assignments() {}
 
   static Object decode(Callable<Object> decoding) throws Exception {
-    List<Assignment> outer = CURRENT.get();
-    List<Assignment> all = new ArrayList<>();
-    CURRENT.set(all);
+    Assignments outer = CURRENT.get();
+    Assignments own = new Assignments();
+    CURRENT.set(own);
     try {
       Object value = decoding.call();
-      // The value of a field overrules that of its property.
-      apply(all, true);
-      apply(all, false);
+      own.applyAll();
+      if (!own.refused.isEmpty()) {
+        for (Setting setting : own.refused) {
+          setting.run();
+        }
+        own.applyAll();
+      }
       return value;
     } finally {
       CURRENT.set(outer);
     }
   }
 
-  private static void apply(List<Assignment> all, boolean arguments) {
+  /** The value of a field overrules that of its property. */
+  private void applyAll() {
+    apply(true);
+    apply(false);
+  }
+
+  /** Calls a setter again at the end, because it may have compared its value with a later field. */
+  static void retry(Setting setting) {
+    CURRENT.get().refused.add(setting);
+  }
+
+  private void apply(boolean arguments) {
     for (Assignment one : all) {
       if (one.isArgument() == arguments) {
         one.apply();
@@ -74,6 +98,6 @@ final class Assignments {
   static void assign(Object bean, Slot slot, Object value, boolean isArgument) {
     Assignment assignment = new Assignment(bean, slot, value, isArgument);
     assignment.apply();
-    CURRENT.get().add(assignment);
+    CURRENT.get().all.add(assignment);
   }
 }

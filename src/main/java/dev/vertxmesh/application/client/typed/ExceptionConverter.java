@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -120,6 +121,7 @@ final class ExceptionConverter {
   /** Rebuilds an exception, with the stack and the cause of its substitute. */
   Throwable decode(String text, RemoteFailure substitute) {
     JsonObject json = new JsonObject(text);
+    requireNoRenaming(json.getJsonObject(FIELDS).fieldNames());
     List<Object> values = parts.stream().map(part -> part.decode(json)).toList();
     Throwable cause = substitute.getCause();
     String message = json.getString(MESSAGE);
@@ -142,6 +144,19 @@ final class ExceptionConverter {
       }
     }
     return rebuilt;
+  }
+
+  private void requireNoRenaming(Set<String> sent) {
+    List<String> unknown = new ArrayList<>(sent);
+    parts.forEach(part -> unknown.remove(part.name()));
+    for (Part part : parts) {
+      if (!unknown.isEmpty()
+          && part.json() != null
+          && part.type().isPrimitive()
+          && !sent.contains(part.name())) {
+        throw new IllegalArgumentException(RenamedFields.describe(unknown.get(0), part.name()));
+      }
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import dev.vertxmesh.application.client.typed.Slot.Kind;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +53,7 @@ class FieldWriter extends BeanPropertyWriter {
   /** Null for a property that has no field, or whose annotations convert it. */
   final transient Slot slot;
 
-  private final transient Consumer<Object> check;
+  transient Consumer<Object> check;
   private final boolean isUntyped;
   final boolean isSorted;
   private final boolean mayBeProxy;
@@ -166,6 +167,38 @@ class FieldWriter extends BeanPropertyWriter {
       filled = own;
     }
     return isSuitable.test(own);
+  }
+
+  /** Writes what a getter computes, if it can. The receiver computes that again. */
+  static final class Derived extends FieldWriter {
+
+    private static final long serialVersionUID = 1L;
+
+    Derived(BeanPropertyWriter plain, PropertyName name, Owner owner, boolean mayCarryField) {
+      super(plain, name, owner, null);
+      check = mayCarryField ? check : Losses.NONE;
+    }
+
+    @Override
+    protected BeanPropertyWriter _new(PropertyName name) {
+      return new Derived(this, name, owner, check != Losses.NONE);
+    }
+
+    @Override
+    public void serializeAsField(Object bean, JsonGenerator tokens, SerializerProvider provider)
+        throws Exception {
+      Object value;
+      try {
+        value = get(bean);
+      } catch (InvocationTargetException undefined) {
+        if (owner.isGenerated(bean)) {
+          // Its getters are all that it has.
+          throw undefined;
+        }
+        return;
+      }
+      write(bean, value, tokens, provider);
+    }
   }
 
   /** Writes a property of Jackson, and also its field if the getter shows something else. */

@@ -12,6 +12,9 @@ final class GeneratedProxies {
    */
   private record Kind(boolean isGenerated, Optional<Method> initializer) {}
 
+  /** The property that a proxy of Hibernate adds to those of its entity. */
+  static final String INITIALIZER = "hibernateLazyInitializer";
+
   private static final ClassValue<Kind> KINDS =
       new ClassValue<>() {
         @Override

@@ -18,12 +18,14 @@ import com.fasterxml.jackson.databind.introspect.NopAnnotationIntrospector;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeResolverBuilder;
 import com.fasterxml.jackson.databind.jsontype.impl.StdTypeResolverBuilder;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /**
@@ -94,6 +96,37 @@ final class ImplicitAnnotations extends NopAnnotationIntrospector {
 
   private boolean isNeeded(AnnotatedField field) {
     return primary(field).filter(one -> one.fields().contains(field.getAnnotated())).isPresent();
+  }
+
+  @Override
+  public JavaType refineDeserializationType(
+      MapperConfig<?> config, Annotated member, JavaType type) {
+    return member instanceof AnnotatedField ? typeOf(config, (AnnotatedMember) member, type) : type;
+  }
+
+  /**
+   * Lombok keeps the value of a lazy getter in an {@code AtomicReference<Object>}, and casts it.
+   */
+  static JavaType typeOf(MapperConfig<?> config, AnnotatedMember field, JavaType declared) {
+    if (!declared.hasRawClass(AtomicReference.class)
+        || !declared.getContentType().isJavaLangObject()) {
+      return declared;
+    }
+    return Arrays.stream(field.getDeclaringClass().getDeclaredMethods())
+        .filter(
+            getter ->
+                getter.getName().equalsIgnoreCase("get" + field.getName())
+                    || getter.getName().equals(field.getName()))
+        .filter(getter -> getter.getParameterCount() == 0 && !getter.isBridge())
+        .filter(getter -> getter.getReturnType() != AtomicReference.class)
+        .map(
+            getter ->
+                getter.getReturnType().isPrimitive()
+                    ? ClassUtil.wrapperType(getter.getReturnType())
+                    : getter.getGenericReturnType())
+        .map(content -> declared.withContentType(config.getTypeFactory().constructType(content)))
+        .findFirst()
+        .orElse(declared);
   }
 
   /** Adds {@code "@type"} only where the sealed type is declared, and not one of its classes. */

@@ -48,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -58,9 +59,10 @@ final class Layouts {
    * The state of a class.
    *
    * @param type the class, or the one that a generated proxy stands for
+   * @param derived the properties that only have a getter, and so carry no state
    * @param isComplete whether all its fields travel, so that none depends on its own code
    */
-  record Layout(JavaType type, List<Slot> slots, boolean isComplete) {
+  record Layout(JavaType type, List<Slot> slots, Set<String> derived, boolean isComplete) {
 
     /** Creates an instance without running any of its code, if that loses nothing. */
     Optional<Constructor<?>> bareConstructor() {
@@ -172,7 +174,20 @@ final class Layouts {
               && !type.isAbstract()
               && ValueClasses.jdkSuperclass(raw) == Object.class
               && data == ValueClasses.allFields(raw).size();
-      return new Layout(type, List.copyOf(slots), isComplete);
+      Set<String> derived =
+          shown.stream()
+              .filter(this::isDerived)
+              .map(BeanPropertyDefinition::getName)
+              .collect(Collectors.toSet());
+      return new Layout(type, List.copyOf(slots), derived, isComplete);
+    }
+
+    private boolean isDerived(BeanPropertyDefinition property) {
+      if (reader == null || property.hasField() || bean.findAnySetterAccessor() != null) {
+        return false;
+      }
+      SettableBeanProperty setter = reader.findProperty(property.getName());
+      return setter == null || property.getAccessor().equals(setter.getMember());
     }
 
     private static boolean isOf(BeanPropertyDefinition property, AnnotatedField field) {

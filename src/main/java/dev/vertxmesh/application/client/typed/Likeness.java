@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 
 /**
  * Compares two values of one field, whose class need not have an {@code equals}. Two helpers of a
@@ -41,6 +42,12 @@ final class Likeness {
                   .toList());
         }
       };
+
+  /**
+   * What {@link Object#toString} appends to the name of a class. It differs between equal helpers.
+   */
+  private static final Pattern IDENTITY =
+      Pattern.compile("@(?<=[A-Z][\\w$/]{0,99}@)[0-9a-f]{1,8}(?![\\w.-])");
 
   private final Object owner;
 
@@ -131,10 +138,11 @@ final class Likeness {
     return true;
   }
 
-  /** A text with an identity says nothing. */
   private static boolean haveSameText(Object first, Object second) {
-    String text = first.toString();
-    return text.contains("@") || text.equals(second.toString());
+    return IDENTITY
+        .matcher(first.toString())
+        .replaceAll("")
+        .equals(IDENTITY.matcher(second.toString()).replaceAll(""));
   }
 
   private static boolean overrides(Class<?> type, String method, Class<?>... parameters) {
@@ -157,7 +165,9 @@ final class Likeness {
     if (value instanceof Optional<?> optional) {
       return content(optional.orElse(null));
     }
-    return value instanceof AtomicReference<?> reference ? reference.get() : value;
+    Object content = value instanceof AtomicReference<?> reference ? reference.get() : value;
+    // The lazy getter of Lombok stores the reference in itself for null.
+    return content == value && value instanceof AtomicReference<?> ? null : content;
   }
 
   /** The elements or the entries of a container; null for any other value. */

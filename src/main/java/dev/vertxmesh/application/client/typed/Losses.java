@@ -52,11 +52,17 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
 
   Consumer<Object> checkWithoutOrder(JavaType type) {
     JavaType content =
-        type.hasRawClass(Iterable.class) ? type.containedType(0) : type.getContentType();
+        type.hasRawClass(Iterable.class)
+                || (type.isTypeOrSubTypeOf(Map.Entry.class)
+                    && ValueClasses.isOfJdk(type.getRawClass()))
+            ? type.containedTypeOrUnknown(Math.max(0, type.containedTypeCount() - 1))
+            : type.getContentType();
     if (type instanceof ResolvedRecursiveType || type.isEnumType()) {
       return NONE;
     } else if (content == null) {
-      return subclassCheck(type);
+      return ValueClasses.isOfJdk(type.getRawClass())
+          ? copyCheck(type)
+          : both(subclassCheck(type), type.isThrowable() ? copyCheck(type) : NONE);
     }
     Consumer<Object> each = checkOf(content);
     Consumer<Object> all =
@@ -74,16 +80,34 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
       return optional.stream();
     } else if (container instanceof AtomicReference<?> reference) {
       return Stream.ofNullable(reference.get());
+    } else if (container instanceof Map.Entry<?, ?> entry) {
+      return Stream.ofNullable(entry.getValue());
     }
     Collection<?> parts =
         container instanceof Map<?, ?> map ? map.values() : Likeness.partsOf(container);
     return parts == null ? Stream.empty() : parts.stream();
   }
 
+  /** The state of the JDK's classes cannot be inspected, so only a copy shows what is lost. */
+  private Consumer<Object> copyCheck(JavaType type) {
+    if (JdkValues.isListed(type.getRawClass())
+        || ValueClasses.hasJacksonAnnotations(type.getRawClass())
+        || layouts.losesAllState(type)) {
+      return NONE;
+    }
+    return value -> {
+      if (!JdkValues.isIntact(value, copier.apply(type, value))) {
+        throw new IllegalArgumentException(
+            "this %s would arrive changed: send its text, a type of java.time, or its data in a record"
+                .formatted(value.getClass().getTypeName()));
+      }
+    };
+  }
+
   private Consumer<Object> subclassCheck(JavaType type) {
     Class<?> declared = type.getRawClass();
     boolean isSealed = ImplicitAnnotations.isSealed(declared);
-    if (ValueClasses.isOfJdk(declared) || type.isFinal() || (type.isAbstract() && !isSealed)) {
+    if (type.isFinal() || (type.isAbstract() && !isSealed)) {
       return NONE;
     }
     BeanDescription bean = layouts.describe(type);
@@ -109,7 +133,7 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
     };
   }
 
-  /** Whether a subclass has state of its own, or overrides a method. */
+  /** Whether a subclass has state of its own, or overrides more than {@code toString()}. */
   private boolean addsTo(JavaType declared, Class<?> subclass) {
     JavaType type = layouts.resolve(declared, subclass);
     return ValueClasses.fields(subclass).stream()
@@ -120,13 +144,16 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
         || ValueClasses.hierarchy(subclass)
             .takeWhile(one -> one != declared.getRawClass())
             .flatMap(one -> Arrays.stream(one.getDeclaredMethods()))
+            .filter(
+                method -> !(method.getName().equals("toString") && method.getParameterCount() == 0))
             .anyMatch(method -> ValueClasses.overrides(method, declared.getRawClass()));
   }
 
   /** A key travels as its {@code toString()}, from which its own code rebuilds it. */
   private Consumer<Object> keyCheck(JavaType key) {
     Class<?> raw = key.getRawClass();
-    if (ValueClasses.isOfJdk(raw)
+    if ((raw.isInterface() && ValueClasses.isOfJdk(raw))
+        || JdkValues.isListed(raw)
         || raw.isEnum()
         || ValueClasses.hasJacksonAnnotations(raw)
         || !ValueClasses.hasOwnText(raw)) {

@@ -15,7 +15,6 @@ import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
 import com.fasterxml.jackson.databind.deser.impl.FieldProperty;
 import com.fasterxml.jackson.databind.deser.impl.PropertyValueBuffer;
-import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
 import com.fasterxml.jackson.databind.util.SimpleBeanPropertyDefinition;
 import dev.vertxmesh.application.client.typed.Layouts.Layout;
 import dev.vertxmesh.application.client.typed.Slot.Kind;
@@ -26,7 +25,6 @@ import java.util.AbstractMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Makes Jackson give each field the value that it had at a typed proxy. Constructors and setters
@@ -61,16 +59,14 @@ final class StateReaders extends BeanDeserializerModifier {
         if (known instanceof CreatorProperty) {
           parameters.put(known.getCreatorIndex(), slot);
         } else {
-          builder.addOrReplaceProperty(
-              new Property(known, slot, slot.parameter() != null, layout.isComplete()), true);
+          builder.addOrReplaceProperty(new Property(known, slot, slot.parameter() != null), true);
         }
       }
       if (slot.kind() != Kind.UNSENT
           && slot.kind() != Kind.CLOSED
           && !(isProperty && slot.isHidden())) {
         String name = slot.isHidden() ? slot.name() : slot.name() + Slot.OF_FIELD;
-        builder.addOrReplaceProperty(
-            new Property(readerOf(config, slot, name), slot, false, false), true);
+        builder.addOrReplaceProperty(new Property(readerOf(config, slot, name), slot, false), true);
       }
     }
     ValueInstantiator own = builder.getValueInstantiator();
@@ -98,20 +94,18 @@ final class StateReaders extends BeanDeserializerModifier {
 
     private final transient Slot slot;
     private final boolean hasSetter;
-    private final boolean isSetterOptional;
     private final boolean mayBeSorted;
 
-    Property(SettableBeanProperty reader, Slot slot, boolean hasSetter, boolean isSetterOptional) {
+    Property(SettableBeanProperty reader, Slot slot, boolean hasSetter) {
       super(reader);
       this.slot = slot;
       this.hasSetter = hasSetter;
-      this.isSetterOptional = isSetterOptional;
       this.mayBeSorted = slot.isFinal() && slot.field().getType().isContainerType();
     }
 
     @Override
     protected SettableBeanProperty withDelegate(SettableBeanProperty reader) {
-      return new Property(reader, slot, hasSetter, isSetterOptional);
+      return new Property(reader, slot, hasSetter);
     }
 
     @Override
@@ -138,11 +132,13 @@ final class StateReaders extends BeanDeserializerModifier {
     @Override
     public void set(Object bean, Object value) throws IOException {
       if (hasSetter) {
+        Object initial = slot.get(bean);
         try {
           delegate.set(bean, value);
-        } catch (JsonMappingException refusesItsOwnResult) {
-          if (!isSetterOptional) {
-            throw refusesItsOwnResult;
+        } catch (JsonMappingException refused) {
+          // A field that was never set has a value which its setter need not accept.
+          if (!Likeness.areAlike(bean, initial, value)) {
+            Assignments.retry(() -> delegate.set(bean, value));
           }
         }
       }
@@ -156,7 +152,7 @@ final class StateReaders extends BeanDeserializerModifier {
     }
   }
 
-  /** Creates a bean by its constructor, or without one if that cannot take its state. */
+  /** Creates a bean by its constructor, or without one if none takes its fields. */
   private static final class Creator extends ValueInstantiator.Delegating {
 
     private static final long serialVersionUID = 1L;
@@ -192,17 +188,7 @@ final class StateReaders extends BeanDeserializerModifier {
         isSent[index] = sent.hasParameter(properties[index]);
       }
       Object[] arguments = sent.getParameters(properties);
-      Object bean;
-      try {
-        bean = createFromObjectWith(context, arguments);
-      } catch (ValueInstantiationException refusesItsOwnResult) {
-        if (bare.isEmpty()
-            || IntStream.range(0, isSent.length)
-                .anyMatch(at -> !isSent[at] || !parameters.containsKey(at))) {
-          throw refusesItsOwnResult;
-        }
-        bean = ValueClasses.call(bare.get()::newInstance);
-      }
+      Object bean = createFromObjectWith(context, arguments);
       for (int index = 0; index < isSent.length; index++) {
         Slot slot = parameters.get(index);
         if (slot != null && isSent[index]) {
@@ -226,7 +212,10 @@ final class StateReaders extends BeanDeserializerModifier {
     private JsonDeserializer<Object> reader(DeserializationContext context)
         throws JsonMappingException {
       if (reader == null) {
-        reader = context.findRootValueDeserializer(slot.field().getType());
+        reader =
+            context.findRootValueDeserializer(
+                ImplicitAnnotations.typeOf(
+                    context.getConfig(), slot.field(), slot.field().getType()));
       }
       return reader;
     }

@@ -57,7 +57,15 @@ final class StateWriters extends BeanSerializerModifier {
                 slot.get(),
                 writerOf(config, slot.get(), slot.get().field())));
       } else {
-        all.add(new FieldWriter(plain, plain.getFullName(), owner, null));
+        // Only a collection can be filled through its getter.
+        boolean mayCarryField =
+            plain.getType().isContainerType()
+                && layout.slots().stream()
+                    .anyMatch(one -> one.field().getType().equals(plain.getType()));
+        all.add(
+            layout.derived().contains(plain.getName())
+                ? new FieldWriter.Derived(plain, plain.getFullName(), owner, mayCarryField)
+                : new FieldWriter(plain, plain.getFullName(), owner, null));
         derived.add(plain.getMember());
       }
     }
@@ -102,7 +110,7 @@ final class StateWriters extends BeanSerializerModifier {
       SerializationConfig config, Slot slot, AnnotatedMember member) {
     AnnotatedMember annotated =
         (AnnotatedMember) member.withAnnotations(slot.field().getAllAnnotations());
-    JavaType type = member.getType();
+    JavaType type = ImplicitAnnotations.typeOf(config, member, member.getType());
     BeanPropertyWriter plain =
         new BeanPropertyWriter(
             SimpleBeanPropertyDefinition.construct(

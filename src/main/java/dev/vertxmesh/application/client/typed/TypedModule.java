@@ -17,7 +17,9 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.Deserializers;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.std.NumberDeserializers;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
+import com.fasterxml.jackson.databind.module.SimpleDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
@@ -80,6 +82,7 @@ final class TypedModule extends SimpleModule {
     super(TypedModule.class.getName());
     this.peer = peer;
     this.prefersToJson = prefersToJson;
+    setDeserializers(new SimpleDeserializers(Map.of(Number.class, new AnyNumberReader())));
     TIME_TYPES.forEach(this::addText);
     // The event bus would deliver a fraction as a double.
     addSerializer(BigDecimal.class, ToStringSerializer.instance);
@@ -166,6 +169,10 @@ final class TypedModule extends SimpleModule {
   }
 
   private Optional<JsonSerializer<?>> findWriter(BeanDescription bean) {
+    if (peer == Peer.PROXY && bean.getBeanClass() == Number.class) {
+      // The class of the value decides, so that a BigDecimal is written as its text.
+      return Optional.of(new Writer(number -> number));
+    }
     return KotlinClasses.valueClass(bean.getBeanClass())
         .<JsonSerializer<?>>map(boxed -> new Writer(boxed::unwrap))
         .or(
@@ -229,6 +236,23 @@ final class TypedModule extends SimpleModule {
       Class<T> type, Class<J> json, Function<T, J> encode, Function<J, T> decode) {
     addSerializer(type, new Writer(value -> encode.apply(type.cast(value))));
     addDeserializer(type, new Reader<>(type, json, decode));
+  }
+
+  /** Reads the text of a {@code BigDecimal} as one, where Jackson would round it to a double. */
+  private static final class AnyNumberReader extends NumberDeserializers.NumberDeserializer {
+
+    private static final long serialVersionUID = 1L;
+
+    @Override
+    public Number deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      Number number = (Number) super.deserialize(parser, context);
+      return parser.hasToken(JsonToken.VALUE_STRING)
+              && number instanceof Double
+              && parser.getText().matches(".*\\d")
+          ? new BigDecimal(parser.getText())
+          : number;
+    }
   }
 
   /** Writes another value in the place of the given one. */

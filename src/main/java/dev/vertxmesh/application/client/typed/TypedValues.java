@@ -61,7 +61,7 @@ final class TypedValues {
     final Losses losses = new Losses(layouts, this::copy);
 
     Form(boolean prefersToJson) {
-      forJson = newMapper(Peer.JSON, prefersToJson);
+      forJson = newMapper(Peer.JSON, prefersToJson).registerModule(renamedFields(Peer.JSON));
       forJson.registerModule(new JsonCallers(layouts, forJson.getSerializationConfig()).module());
       forProxy =
           newMapper(Peer.PROXY, prefersToJson)
@@ -69,7 +69,13 @@ final class TypedValues {
                   new SimpleModule(Slot.class.getName())
                       .setSerializerModifier(
                           new StateWriters(losses, forJson::getSerializerProviderInstance))
-                      .setDeserializerModifier(new StateReaders(layouts)));
+                      .setDeserializerModifier(new StateReaders(layouts)))
+              .registerModule(renamedFields(Peer.PROXY));
+    }
+
+    private SimpleModule renamedFields(Peer peer) {
+      return new SimpleModule(RenamedFields.class.getName())
+          .setDeserializerModifier(new RenamedFields(layouts, peer));
     }
 
     private Object copy(JavaType type, Object value) {

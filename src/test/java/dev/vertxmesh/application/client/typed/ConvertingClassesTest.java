@@ -77,7 +77,13 @@ class ConvertingClassesTest extends ValuesTestBase {
   @Test
   void constructorDoesNotConvertTwice() {
     assertArrives("price", new Price(1), "{'cents':100}");
-    assertArrives("price", new Price(12), "{'cents':1200}");
+  }
+
+  @Test
+  void constructorThatRefusesTheValueOfItsFieldFailsTheCall() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> copy("price", new Price(12)))
+        .withMessageContaining("too expensive");
   }
 
   @Test
@@ -149,7 +155,8 @@ class ConvertingClassesTest extends ValuesTestBase {
     assertArrives("ticket", ticket, "{'changes':1,'price':12,'price$':1234}");
     assertThat(((Ticket) copy("ticket", ticket)).label).isEqualTo("12 EUR");
     assertThat(show("ticket", ticket)).isEqualTo("{'changes':1,'price':12}");
-    assertThat(((Ticket) receive("ticket", "{'price':1,'price$':7}")).price).isEqualTo(100);
+    assertThat(((Ticket) receive("ticket", "{'changes':0,'price':1,'price$':7}")).price)
+        .isEqualTo(100);
   }
 
   @Test

@@ -265,7 +265,15 @@ class DeclaredExceptionsTest {
   @Test
   void anotherVersionMayHaveOtherFieldsAndAnotherWording() {
     ExceptionInfo thrown = send(new Moved("b", "a", 3, null)).thrown();
-    String value = "{\"message\": \"gone\", \"fields\": {\"to\": \"b\", \"reason\": 1}}";
+    String value = "{\"message\": \"gone\", \"fields\": {\"to\": \"b\"}}";
+    String added = value.replace("}}", ", \"order\": 3, \"reason\": 1}}");
+    String renamed = value.replace("}}", ", \"number\": 3}}");
+
+    assertThat(DECLARED.decode(ORDER, new FailureDetails(thrown, Optional.of(added))))
+        .extracting("order")
+        .isEqualTo(3L);
+    assertThat(DECLARED.decode(ORDER, new FailureDetails(thrown, Optional.of(renamed))))
+        .isInstanceOf(RemoteFailure.class);
 
     assertThat(DECLARED.decode(ORDER, new FailureDetails(thrown, Optional.of(value))))
         .extracting("from", "to", "order")

@@ -102,10 +102,13 @@ class RandomValuesTest {
           forged
               .replaceAll('"' + RandomTypes.HIDDEN + "(?!Set)", "\"unknown")
               .replace("$\":", "unknown\":");
-      assertThat(outcome(() -> echo.decodeArguments(new JsonArray(forged), Peer.JSON)[0]))
-          .as(where)
-          .isEqualTo(outcome(() -> echo.decodeArguments(new JsonArray(honest), Peer.JSON)[0]));
+      assertThat(fromJsonCaller(echo, forged)).as(where).isEqualTo(fromJsonCaller(echo, honest));
     }
+  }
+
+  private static String fromJsonCaller(Operation echo, String arguments) {
+    return outcome(() -> echo.decodeArguments(new JsonArray(arguments), Peer.JSON)[0])
+        .replaceAll("unknown field '.*?'", "unknown field");
   }
 
   private static String outcome(Supplier<Object> call) {

@@ -1,0 +1,249 @@
+package dev.vertxmesh.application.client.typed;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
+import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
+import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import com.fasterxml.jackson.databind.util.NameTransformer;
+import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.platform.ApplicationTypes;
+import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Refuses an object that lacks a primitive and has an unknown field, because that is a renamed or a
+ * misspelt one, whose value would become zero. Either alone is allowed, for rolling updates.
+ */
+final class RenamedFields extends BeanDeserializerModifier {
+
+  private static final long serialVersionUID = 1L;
+
+  private final transient Layouts layouts;
+  private final Peer peer;
+
+  /**
+   * The names of a class.
+   *
+   * @param written those that a proxy always sends
+   * @param unread those that it has, but does not read; with the getter if that gives a primitive
+   */
+  private record Names(Set<String> written, Map<String, AnnotatedMember> unread) {}
+
+  RenamedFields(Layouts layouts, Peer peer) {
+    this.layouts = layouts;
+    this.peer = peer;
+  }
+
+  static String describe(String unknown, String missing) {
+    return "it has the unknown field '%s', and lacks '%s': correct the name, or give a renamed field its former name with @JsonProperty"
+        .formatted(LogText.truncate(unknown, 100), missing);
+  }
+
+  @Override
+  public JsonDeserializer<?> modifyDeserializer(
+      DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> reader) {
+    JsonIgnoreProperties.Value ignored =
+        config.getDefaultPropertyIgnorals(bean.getBeanClass(), bean.getClassInfo());
+    boolean takesAnyName =
+        (ignored != null && ignored.getIgnoreUnknown())
+            || bean.findAnySetterAccessor() != null
+            || bean.findProperties().stream().anyMatch(RenamedFields::addsNames);
+    if (takesAnyName || !(reader instanceof BeanDeserializerBase properties)) {
+      return reader;
+    }
+    Checked checked = new Checked(properties);
+    return checked.primitives.isEmpty() ? reader : checked;
+  }
+
+  private static boolean addsNames(BeanPropertyDefinition property) {
+    AnnotatedMember member = property.getPrimaryMember();
+    return member != null
+        && (member.hasAnnotation(JsonUnwrapped.class)
+            || (member.hasAnnotation(JsonTypeInfo.class)
+                && member.getAnnotation(JsonTypeInfo.class).include()
+                    == JsonTypeInfo.As.EXTERNAL_PROPERTY));
+  }
+
+  private Names namesOf(Class<?> type, DeserializationContext context) {
+    BeanDescription bean = layouts.describe(context.constructType(type));
+    Names names = new Names(new HashSet<>(), new HashMap<>());
+    JsonInclude.Value usual = bean.findPropertyInclusion(JsonInclude.Value.empty());
+    for (BeanPropertyDefinition property : bean.findProperties()) {
+      AnnotatedMember getter = property.getAccessor();
+      boolean showsPrimitive =
+          getter != null
+              && getter.getType().isPrimitive()
+              && ApplicationTypes.tryOpen((AccessibleObject) getter.getMember());
+      names.unread().put(property.getName(), showsPrimitive ? getter : null);
+      if (getter != null
+          && usual.withOverrides(property.findInclusion()).getValueInclusion()
+              != JsonInclude.Include.NON_DEFAULT) {
+        names.written().add(property.getName());
+      }
+    }
+    for (Slot slot : layouts.of(bean.getType()).slots()) {
+      if (slot.isHidden() && slot.kind() == Slot.Kind.DATA) {
+        names.written().add(slot.name());
+      }
+    }
+    names.unread().put(GeneratedProxies.INITIALIZER, null);
+    return names;
+  }
+
+  private final class Checked extends DelegatingDeserializer {
+
+    private static final long serialVersionUID = 1L;
+
+    private final BeanDeserializerBase bean;
+    private final transient List<String> primitives = new ArrayList<>();
+
+    /** Null until an object has lacked a primitive. Only a value shows what a builder builds. */
+    private transient volatile Names names;
+
+    Checked(BeanDeserializerBase bean) {
+      super(bean);
+      this.bean = bean;
+      bean.properties()
+          .forEachRemaining(
+              property -> {
+                if (property.getType().isPrimitive()
+                    && !property.getName().endsWith(Slot.OF_FIELD)) {
+                  primitives.add(property.getName());
+                }
+              });
+    }
+
+    @Override
+    protected JsonDeserializer<?> newDelegatingInstance(JsonDeserializer<?> other) {
+      return other instanceof BeanDeserializerBase properties ? new Checked(properties) : other;
+    }
+
+    @Override
+    public JsonDeserializer<Object> unwrappingDeserializer(NameTransformer prefix) {
+      return bean.unwrappingDeserializer(prefix);
+    }
+
+    @Override
+    public Object deserialize(JsonParser parser, DeserializationContext context)
+        throws IOException {
+      if (!parser.isExpectedStartObjectToken() && !parser.hasToken(JsonToken.FIELD_NAME)) {
+        return bean.deserialize(parser, context);
+      }
+      Watcher fields = new Watcher(parser, bean);
+      Object value = bean.deserialize(fields, context);
+      if (parser instanceof Watcher outer) {
+        outer.depth--;
+      }
+      if (fields.others != null && value != null && !fields.primitives.containsAll(primitives)) {
+        check(fields, value, context);
+      }
+      return value;
+    }
+
+    private void check(Watcher sent, Object value, DeserializationContext context)
+        throws IOException {
+      if (names == null) {
+        names = namesOf(value.getClass(), context);
+      }
+      for (String primitive : primitives) {
+        if (!sent.primitives.contains(primitive)
+            && (peer == Peer.JSON || names.written().contains(primitive))) {
+          for (Map.Entry<String, String> other : sent.others.entrySet()) {
+            if (!isKnown(other.getKey(), other.getValue(), value)) {
+              context.reportInputMismatch(this, "%s", describe(other.getKey(), primitive));
+            }
+          }
+        }
+      }
+    }
+
+    /** A getter may have kept the former name of a field. It then shows what was lost. */
+    private boolean isKnown(String name, String text, Object value) {
+      AnnotatedMember getter = names.unread().get(name);
+      return getter == null
+          ? names.unread().containsKey(name)
+          : String.valueOf(getter.getValue(value)).equals(text);
+    }
+  }
+
+  /** Notes the fields of one object while Jackson reads it. */
+  private static final class Watcher extends JsonParserDelegate {
+
+    private final BeanDeserializerBase bean;
+    private final List<String> primitives = new ArrayList<>();
+
+    /** The first token of each field that is not read; null if there is none. */
+    private Map<String, String> others;
+
+    private String awaitsValue;
+    private int depth;
+
+    /** An enclosing watcher need not see the tokens of this object. */
+    Watcher(JsonParser parser, BeanDeserializerBase bean) throws IOException {
+      super(parser instanceof Watcher outer ? outer.delegate : parser);
+      this.bean = bean;
+      if (parser.hasToken(JsonToken.FIELD_NAME)) {
+        onName();
+      }
+    }
+
+    @Override
+    public JsonToken nextToken() throws IOException {
+      JsonToken token = delegate.nextToken();
+      if (awaitsValue != null) {
+        others = others == null ? new LinkedHashMap<>() : others;
+        others.put(awaitsValue, delegate.getText());
+        awaitsValue = null;
+      }
+      if (token == JsonToken.FIELD_NAME && depth == 0) {
+        onName();
+      } else if (token == JsonToken.START_OBJECT) {
+        depth++;
+      } else if (token == JsonToken.END_OBJECT) {
+        depth--;
+      }
+      return token;
+    }
+
+    private void onName() throws IOException {
+      SettableBeanProperty property = bean.findProperty(delegate.currentName());
+      if (property == null) {
+        awaitsValue = delegate.currentName();
+      } else if (property.getType().isPrimitive()) {
+        primitives.add(property.getName());
+      }
+    }
+
+    @Override
+    public JsonToken nextValue() throws IOException {
+      JsonToken token = nextToken();
+      return token == JsonToken.FIELD_NAME ? nextToken() : token;
+    }
+
+    @Override
+    public JsonParser skipChildren() throws IOException {
+      depth -= hasToken(JsonToken.START_OBJECT) ? 1 : 0;
+      return super.skipChildren();
+    }
+  }
+}
