@@ -1,5 +1,6 @@
 package dev.vertxmesh.runtime.security;
 
+import dev.vertxmesh.runtime.process.Mounts;
 import dev.vertxmesh.runtime.process.ProcessLauncher;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -66,6 +67,9 @@ public final class KeyFile {
 
   /** The link that marks the mount of a Kubernetes Secret, which only the pod can read. */
   private static final String SECRET_MOUNT_LINK = "..data";
+
+  /** Where Docker and Podman mount secrets. */
+  private static final Path SECRETS = Path.of("/run/secrets");
 
   private final Optional<Path> file;
   private final Buffer content;
@@ -143,12 +147,17 @@ public final class KeyFile {
         cause);
   }
 
-  /** Accepts a secret as containers get it, on a read-only mount, whatever its mode. */
+  /**
+   * Accepts a secret as containers get it, whatever its mode: read-only, and either mounted by
+   * itself or in the directory of secrets.
+   */
   private static void requireSecret(Path file) throws IOException {
     try {
       requirePrivate(file);
     } catch (IOException exposed) {
-      if (!Files.getFileStore(file).isReadOnly()) {
+      Path real = file.toRealPath();
+      boolean isSecret = real.startsWith(SECRETS) || !Mounts.below(real).isEmpty();
+      if (!isSecret || !Files.getFileStore(real).isReadOnly()) {
         throw exposed;
       }
     }

@@ -3,7 +3,9 @@ package dev.vertxmesh.runtime.security;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.vertxmesh.real.Lan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @DisplayName("the keys of a cluster")
 @Tag("slow")
@@ -105,5 +109,37 @@ class KeyFileTest {
     assertThatThrownBy(() -> KeyFile.read(text)).hasMessageContainingAll("text", "PKCS#12");
     assertThatThrownBy(() -> KeyFile.read(directory.resolve("none")))
         .hasMessageContainingAll("none", "NoSuchFile");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"volume, false", "volume/keys.p12, true"})
+  void readOnlyMountOfAFileThatAllCanReadMustBeASecret(String mounted, boolean isAccepted)
+      throws Exception {
+    assumeTrue(Lan.isPermitted(), "a mount namespace needs root");
+    Path file = KeyFile.generate(directory.resolve("volume/keys.p12"));
+    permit(file, "r--r--r--");
+    Process jvm =
+        new ProcessBuilder(
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
+                "mount -t tmpfs none /dev/shm && cp -a \"$0\" /dev/shm/source"
+                    + " && mount --bind -o ro /dev/shm/source \"$0\" && exec \"$@\"",
+                directory.resolve(mounted).toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-cp",
+                System.getProperty("java.class.path"),
+                getClass().getName(),
+                file.toString())
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(jvm.inputReader().lines())
+        .anyMatch(line -> line.contains(isAccepted ? "BEGIN CERTIFICATE" : "chmod o="));
+  }
+
+  public static void main(String[] arguments) {
+    System.out.println(KeyFile.read(Path.of(arguments[0])).pem());
   }
 }
