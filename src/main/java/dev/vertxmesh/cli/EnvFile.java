@@ -2,6 +2,7 @@ package dev.vertxmesh.cli;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,11 @@ final class EnvFile {
               + "|(?<![\\w$\\\\])\\$[A-Z_][A-Z\\d_]+\\b"
               + "|^\\$([A-Z]|\\{\\w+})$");
 
+  /** A doubled dollar sign before a brace, or before what would be a reference. */
+  private static final Pattern DOUBLED =
+      Pattern.compile(
+          "\\$\\$(?=\\{)|(?<![\\w$\\\\])\\$\\$(?=[A-Z_][A-Z\\d_]+\\b)|^\\$\\$(?=[A-Z]$)");
+
   private final String text;
   private final Matcher matcher;
   private int position;
@@ -43,8 +49,15 @@ final class EnvFile {
     return new EnvFile(content).variables();
   }
 
+  /** Returns a value in which {@code $$} escapes references; empty if one is not escaped. */
+  static Optional<String> unescapeReferences(String value) {
+    return hasReference(DOUBLED.matcher(value).replaceAll(" "))
+        ? Optional.empty()
+        : Optional.of(DOUBLED.matcher(value).replaceAll("\\$"));
+  }
+
   /** Whether a value looks as if its author expects a variable in it to be expanded. */
-  static boolean hasReference(String value) {
+  private static boolean hasReference(String value) {
     return REFERENCE.matcher(value).find();
   }
 

@@ -492,12 +492,12 @@ final class ServiceFile {
   }
 
   private static String literal(Text name, Text value) {
-    if (EnvFile.hasReference(value.text())) {
-      throw name.problem(
-          "the value of %s refers to a variable with $, which is not expanded: write '%1$s:' without a value to take %1$s from the shell, or put %1$s='…' with single quotes into an env-file to pass the text itself"
-              .formatted(name.text()));
-    }
-    return value.text();
+    return EnvFile.unescapeReferences(value.text())
+        .orElseThrow(
+            () ->
+                name.problem(
+                    "the value of %s refers to a variable with $, which is not expanded: write '%1$s:' without a value to take %1$s from the shell, or write $$ for that $ to pass the text itself"
+                        .formatted(name.text())));
   }
 
   private static List<Entry> declared(Entry env) {

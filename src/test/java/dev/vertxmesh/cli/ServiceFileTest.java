@@ -175,6 +175,7 @@ class ServiceFileTest {
         "\"${A}\"",
         "'${A:-hunter2}'",
         "${A-hunter2}",
+        "jdbc://${DB_HOST:db}/${DB_NAME}",
         "${jwt_secret}",
         "$A",
         "$S3_KEY",
@@ -182,10 +183,16 @@ class ServiceFileTest {
         "pg://shop:$DB_PASSWORD@hunter2",
         "${{ secrets.A }}"
       })
-  void aReferenceToAVariableIsRefusedWithBothMeanings(String typed) {
+  void aReferenceToAVariableIsRefusedUnlessItIsEscaped(String typed) throws IOException {
     assertThatThrownBy(() -> read(SHOP + "    env:\n      A: " + typed))
-        .hasMessageContainingAll("line 5: ", "'A:' without a value", "A='…'")
+        .hasMessageContainingAll("line 5: ", "'A:' without a value", "$$")
         .hasMessageNotContaining("hunter2");
+    assertThat(
+            read(SHOP + "    env:\n      A: " + typed.replace("$", "$$"))
+                .get(0)
+                .request()
+                .getJsonObject("env"))
+        .isEqualTo(JsonObject.of("A", typed.replaceAll("['\"]", "")));
   }
 
   @ParameterizedTest
