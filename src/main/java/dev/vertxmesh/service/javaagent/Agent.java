@@ -229,6 +229,7 @@ public final class Agent {
         replica.isDeploying(),
         !active && Readiness.isInitializing(replica.main().getStackTrace()),
         replica.startFailure().isPresent(),
+        replica.ports().lacksDatagramPort(),
         health.flatMap(check -> check.failureOf(listeners)),
         missingPorts(listeners));
   }

@@ -49,6 +49,7 @@ final class Readiness {
    * @param deploying whether a verticle is starting
    * @param initializing whether a framework is starting it
    * @param failed whether a bind, a deployment or the main thread has failed
+   * @param deaf whether it could not bind a UDP port, and has taken no other one instead
    * @param unhealthy the failure of the health check, if any
    * @param missingPorts the ports of its predecessor that it may still open
    */
@@ -59,6 +60,7 @@ final class Readiness {
       boolean deploying,
       boolean initializing,
       boolean failed,
+      boolean deaf,
       Optional<String> unhealthy,
       List<Integer> missingPorts) {}
 
@@ -94,6 +96,12 @@ final class Readiness {
     if (seen.deploying() && listeningTime.compareTo(DEPLOYMENT_WAIT) < 0) {
       String starting = "a verticle has not completed its start";
       return waiting(serves ? seen.unhealthy().orElse(starting) : starting);
+    }
+    if (seen.deaf()) {
+      // Replicas cannot share that port, so nobody would listen once its predecessor has stopped.
+      return settled || listeningTime.compareTo(DEPLOYMENT_WAIT) >= 0
+          ? Verdict.FAILED
+          : Verdict.WAITING;
     }
     if (serves) {
       if (seen.unhealthy().isPresent()) {

@@ -43,6 +43,7 @@ public final class PlainApplication {
   private static final int BALLAST_KILOBYTES = 108 * 1024;
   private static final List<byte[]> BALLAST = new ArrayList<>();
   private static Path signals;
+  private static DatagramSocket datagrams;
 
   private PlainApplication() {}
 
@@ -101,6 +102,18 @@ public final class PlainApplication {
           System.out.println(socket.getLocalPort());
           new CountDownLatch(1).await();
         }
+      }
+      case "optional-udp" -> {
+        for (String candidate : List.of(arguments).subList(3, arguments.length)) {
+          try {
+            datagrams = new DatagramSocket(Integer.parseInt(candidate));
+            System.out.println(datagrams.getLocalPort());
+            break;
+          } catch (IOException taken) {
+            System.out.println(taken);
+          }
+        }
+        serveSocket(port);
       }
       case "parent" -> {
         System.out.println("child " + new ProcessBuilder("sleep", "600").start().pid());

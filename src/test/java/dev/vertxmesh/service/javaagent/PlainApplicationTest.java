@@ -371,6 +371,39 @@ class PlainApplicationTest {
   }
 
   @Test
+  void udpPortThatIsOnlyLoggedAsTakenFailsTheStart() throws Exception {
+    try (DatagramSocket taken = new DatagramSocket()) {
+      String number = String.valueOf(taken.getLocalPort());
+
+      StartFailed failed =
+          host.start(PlainApplication.class, "optional-udp", port, directory, number)
+              .note(StartFailed.class, any -> true);
+
+      assertThat(failed.cause().message()).contains("cannot bind UDP port " + number);
+    }
+  }
+
+  @Test
+  void applicationMayTakeAnotherUdpPort() throws Exception {
+    try (DatagramSocket taken = new DatagramSocket()) {
+      String number = String.valueOf(taken.getLocalPort());
+
+      assertThat(
+              host.start(
+                      PlainApplication.class,
+                      "optional-udp",
+                      port,
+                      directory,
+                      number,
+                      FreePorts.one())
+                  .ready()
+                  .state()
+                  .ports())
+          .containsExactly(port);
+    }
+  }
+
+  @Test
   @DisplayName("A UDP port that is taken fails the start as a conflict")
   void udp() throws Exception {
     try (DatagramSocket taken = new DatagramSocket()) {

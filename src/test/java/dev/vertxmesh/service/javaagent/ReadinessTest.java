@@ -23,6 +23,7 @@ class ReadinessTest {
             seen.contains("deploying"),
             seen.contains("initializing"),
             seen.contains("failed"),
+            seen.contains("deaf"),
             Optional.of("status 503").filter(why -> seen.contains("sick")),
             List.of()));
   }

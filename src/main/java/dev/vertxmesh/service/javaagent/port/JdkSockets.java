@@ -71,9 +71,12 @@ public final class JdkSockets implements Hooks.Sockets {
       throws IOException {
     try {
       Natives.bind(family, socket, address);
+      if (address.getPort() != 0 && isApplicationServer(callers())) {
+        ports.onDatagramBound();
+      }
     } catch (IOException failure) {
-      if (isApplicationServer(callers())) {
-        ports.reportBindFailure("UDP", address, failure);
+      if (address.getPort() != 0 && isApplicationServer(callers())) {
+        ports.onDatagramRefused(address, failure);
       }
       throw failure;
     }

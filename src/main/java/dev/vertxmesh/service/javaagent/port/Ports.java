@@ -23,6 +23,7 @@ public final class Ports {
   private final Path temporary;
   private final Consumer<Throwable> onBindFailure;
   private final Consumer<String> warn;
+  private volatile boolean lacksDatagramPort;
   private final Map<FileDescriptor, Listener> sockets = new ConcurrentHashMap<>();
   private final BooleanSupplier shouldHold;
   private volatile boolean opened;
@@ -114,7 +115,21 @@ public final class Ports {
     reportBindFailure("TCP", listener.wanted, failure);
   }
 
-  void reportBindFailure(String protocol, InetSocketAddress address, Throwable failure) {
+  void onDatagramRefused(InetSocketAddress address, Throwable failure) {
+    lacksDatagramPort = true;
+    reportBindFailure("UDP", address, failure);
+  }
+
+  void onDatagramBound() {
+    lacksDatagramPort = false;
+  }
+
+  /** Whether the latest attempt to bind a fixed UDP port has failed. */
+  public boolean lacksDatagramPort() {
+    return lacksDatagramPort;
+  }
+
+  private void reportBindFailure(String protocol, InetSocketAddress address, Throwable failure) {
     if (address.getPort() != 0) {
       onBindFailure.accept(bindException(protocol, address, failure));
     }
