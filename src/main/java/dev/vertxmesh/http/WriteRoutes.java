@@ -3,6 +3,7 @@ package dev.vertxmesh.http;
 import dev.vertxmesh.http.HttpProblem.Kind;
 import dev.vertxmesh.model.MeshKind;
 import dev.vertxmesh.model.Ranks;
+import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Audit;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -357,8 +359,27 @@ record WriteRoutes(
         .map(
             state ->
                 warnings(state)
-                    .put("left", Services.notStopped(state).intersect(ranks).toString())
+                    .put(
+                        "left",
+                        requireNone(Services.notStopped(state).intersect(ranks), mesh, state))
                     .put("forced", state.forced().intersect(ranks).toString()));
+  }
+
+  /** Fails if any ranks are left after a stop or a kill, and returns their empty text otherwise. */
+  private static String requireNone(Ranks left, MeshRecord mesh, MeshState state) {
+    if (!left.isEmpty()) {
+      String hosts =
+          state.unconfirmed().stream()
+              .map(one -> "; host " + one.host() + " has not confirmed the stop")
+              .collect(Collectors.joining());
+      throw Kind.INTERNAL_ERROR.because(
+          "%s of %s may still run%s. The stop stays in force: see `mesh hosts`"
+              .formatted(
+                  mesh.serviceName().isPresent() ? Vocabulary.SERVICE.named(left) : left.named(),
+                  mesh.serviceName().orElse(mesh.name()),
+                  hosts));
+    }
+    return "";
   }
 
   private Future<JsonObject> restart(RankCommand command, MeshRecord mesh) {
@@ -421,10 +442,12 @@ record WriteRoutes(
     String mesh = found.serviceName().map(ServiceMessages::procMesh).orElse(found.name());
     Future<Ranks> running = cluster.state(mesh).map(state -> state.left().intersect(ranks));
     return Future.all(running, cluster.procs(), cluster.meshes())
-        .compose(all -> kill(mesh, command, running.result(), all.resultAt(1), all.resultAt(2)));
+        .compose(
+            all -> kill(found, mesh, command, running.result(), all.resultAt(1), all.resultAt(2)));
   }
 
   private Future<JsonObject> kill(
+      MeshRecord found,
       String mesh,
       RankCommand command,
       Ranks running,
@@ -448,7 +471,7 @@ record WriteRoutes(
                     : cluster
                         .kill(mesh, running, command.reason(), command.deadline().orElse(DEADLINE))
                         .onSuccess(state -> answer.mergeIn(warnings(state)))
-                        .map(state -> state.left().intersect(running).toString())
+                        .map(state -> requireNone(state.left().intersect(running), found, state))
                         .map(left -> answer.put("left", left)));
   }
 

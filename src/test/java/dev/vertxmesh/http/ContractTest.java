@@ -219,7 +219,7 @@ final class ContractTest {
 
   @ParameterizedTest
   @CsvSource({
-    "stop,    {},              Stopped",
+    "stop,    '{\"ranks\": \"0\"}', Stopped",
     "kill,    {},              Killed",
     "restart, {},              Restarted",
     "scale,   '{\"size\": 2}', Spawned"

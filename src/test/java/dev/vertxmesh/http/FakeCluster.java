@@ -414,6 +414,10 @@ final class FakeCluster extends Cluster {
   }
 
   private static MeshState state(String mesh, Status ofRank1, Ranks forced) {
+    return state(mesh, Status.RUNNING, ofRank1, forced);
+  }
+
+  private static MeshState state(String mesh, Status ofRank0, Status ofRank1, Ranks forced) {
     return new MeshState(
         mesh,
         mesh.equals("scores") ? MeshKind.ACTORS : MeshKind.PROCS,
@@ -425,7 +429,7 @@ final class FakeCluster extends Cluster {
         Status.FAILED,
         "killed by signal 9 (KILL)",
         List.of(
-            new MeshState.StatusRun(Ranks.of(0), Status.RUNNING),
+            new MeshState.StatusRun(Ranks.of(0), ofRank0),
             new MeshState.StatusRun(Ranks.of(1), ofRank1)),
         Ranks.none(),
         Ranks.none(),
@@ -550,7 +554,8 @@ final class FakeCluster extends Cluster {
         "stop %s/%s, %s, %s"
             .formatted(
                 name, ranks, reason, deadline.map(Duration::toString).orElse("no deadline")));
-    return Future.succeededFuture(changed.orElse(state(name, Status.STOPPED, Ranks.of(1))));
+    return Future.succeededFuture(
+        changed.orElse(state(name, Status.STOPPED, Status.STOPPED, Ranks.of(1))));
   }
 
   @Override
@@ -577,7 +582,8 @@ final class FakeCluster extends Cluster {
   @Override
   Future<MeshState> kill(String name, Ranks ranks, String reason, Duration deadline) {
     orders.add("kill %s/%s, %s, %s".formatted(name, ranks, reason, deadline));
-    return Future.succeededFuture(changed.orElse(state(name, Status.FAILED, Ranks.none())));
+    return Future.succeededFuture(
+        changed.orElse(state(name, Status.FAILED, Status.FAILED, Ranks.none())));
   }
 
   @Override

@@ -289,14 +289,14 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("an authorized stop is carried out, and reports the remaining ranks")
+  @DisplayName("an authorized stop is carried out, and reports the forced ranks")
   void stop() {
     Answer answer =
         api.post(
             "meshes/scores/stop",
             "{\"ranks\": \"0-1\", \"reason\": \"enough\", \"deadline\": \"500ms\"}");
     assertThat(answer.status()).as(answer.body().toString()).isEqualTo(200);
-    assertThat(answer.json().encode()).isEqualTo("{\"left\":\"0\",\"forced\":\"1\"}");
+    assertThat(answer.json().encode()).isEqualTo("{\"left\":\"\",\"forced\":\"1\"}");
     assertThat(api.cluster.orders).containsExactly("stop scores/0-1, enough, PT0.5S");
     api.post("meshes/scores/stop", "bearer " + ApiFixture.TOKEN, "");
     assertThat(api.cluster.orders).contains("stop scores/, stopped over HTTP, PT10S");
@@ -338,14 +338,14 @@ final class HttpApiTest {
   }
 
   @Test
-  @DisplayName("a proc on an unreachable host is left, and its host is named")
+  @DisplayName("a stop fails if a proc on an unreachable host is left, and names that host")
   void unconfirmedStop() {
     api.cluster.changed = Optional.of(FakeCluster.unconfirmed(MeshKind.PROCS));
 
-    JsonObject answer = api.post("meshes/scores/stop", "{}").json();
+    Answer answer = api.post("meshes/scores/stop", "{}");
 
-    assertThat(answer.getString("left")).isEqualTo("1");
-    assertThat(answer.getJsonArray("unconfirmed")).hasSize(1);
+    assertThat(answer.status()).isEqualTo(500);
+    assertThat(answer.json().encode()).contains("rank 1 of scores may still run; host ");
   }
 
   @Test
