@@ -7,9 +7,6 @@ import dev.vertxmesh.model.Vocabulary;
 import dev.vertxmesh.model.verdict.Verdict;
 import dev.vertxmesh.protocol.MeshState;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,7 +16,6 @@ import java.util.stream.Stream;
  */
 public final class Advice {
 
-  private static final int MAX_ADDRESSES = 5;
   private static final int KILL = 9;
 
   /** How the JDK, embedded databases and search indexes report a lock or a port that is taken. */
@@ -139,29 +135,5 @@ public final class Advice {
             .map(one -> one.type() + ": " + one.message());
     return Stream.of(Stream.of(cause.message()), thrown, cause.output().stream())
         .flatMap(lines -> lines);
-  }
-
-  /** One warning for each other service that consumes addresses of {@code service}. */
-  static List<String> sharedAddresses(String service, Map<String, List<String>> byService) {
-    List<String> own = byService.getOrDefault(service, List.of());
-    return new TreeMap<>(byService)
-        .entrySet().stream()
-            .filter(other -> !other.getKey().equals(service))
-            .flatMap(other -> shared(other.getKey(), other.getValue(), own))
-            .toList();
-  }
-
-  private static Stream<String> shared(String other, List<String> addresses, List<String> own) {
-    TreeSet<String> both = new TreeSet<>(addresses);
-    both.retainAll(own);
-    if (both.isEmpty()) {
-      return Stream.empty();
-    }
-    String more =
-        both.size() > MAX_ADDRESSES ? " and " + (both.size() - MAX_ADDRESSES) + " more" : "";
-    return Stream.of(
-        "service %s also consumes %s%s on the event bus, so each answers messages of the other: deploy with --standalone to isolate them"
-            .formatted(
-                other, String.join(", ", both.stream().limit(MAX_ADDRESSES).toList()), more));
   }
 }

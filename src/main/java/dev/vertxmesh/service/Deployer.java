@@ -14,7 +14,6 @@ import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
-import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.RequestOutcome;
 import dev.vertxmesh.protocol.ServiceControl;
@@ -23,15 +22,14 @@ import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.service.VersionResolver.Resolved;
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -124,7 +122,7 @@ public final class Deployer {
       if (stored.isPresent()) {
         return retry();
       }
-      return named.isPresent() ? removeActors(named.get()) : create(request, hosts);
+      return named.isPresent() ? removeActors(named.get()) : create(request, meshes, hosts);
     }
     if (service.isEmpty()) {
       // An old record does not mark the procs of a service as such.
@@ -265,8 +263,25 @@ public final class Deployer {
 
   // The first deployment
 
-  private Future<Optional<Deployed>> create(DeployService request, List<HostRecord> hosts) {
-    return resolve(request, Optional.empty(), hosts).compose(this::spawn);
+  private Future<Optional<Deployed>> create(
+      DeployService request, List<MeshRecord> meshes, List<HostRecord> hosts) {
+    return resolve(request, Optional.empty(), hosts)
+        .compose(target -> spawn(requireOwnAddresses(request, target, meshes)));
+  }
+
+  /** Only a request that names its runtime may share the event bus with another service. */
+  private static Target requireOwnAddresses(
+      DeployService request, Target target, List<MeshRecord> meshes) {
+    Optional<MeshRecord> other =
+        meshes.stream().filter(mesh -> mesh.isService() && !mesh.hasEnded()).findFirst();
+    if (other.isPresent()
+        && !target.spec().isStandalone()
+        && OptionTable.RUNTIME.of(request).isEmpty()) {
+      throw ErrorCode.BAD_REQUEST.because(
+          "service %s would share the event bus with service %s, and each would answer the other's messages to an address that both consume: deploy with --clustered if that is intended, or a jar that runs by itself with --standalone"
+              .formatted(target.service(), other.get().name()));
+    }
+    return target;
   }
 
   private Future<Optional<Deployed>> spawn(Target target) {
@@ -454,9 +469,7 @@ public final class Deployer {
               Future<List<String>> applicationWarnings =
                   target.spec().isStandalone()
                       ? agentWarnings(state)
-                      : addresses()
-                          .map(all -> Advice.sharedAddresses(name, all))
-                          .otherwise(List.of());
+                      : Future.succeededFuture(List.of());
               return applicationWarnings.map(
                   own -> Stream.concat(Advice.unconfirmed(state).stream(), own.stream()).toList());
             })
@@ -475,39 +488,12 @@ public final class Deployer {
     if (procs.running().isEmpty()) {
       return Future.succeededFuture(List.of());
     }
-    return traffic(procs.agents().get(0).agent())
-        .map(all -> all.stream().flatMap(one -> one.warnings().orElse(List.of()).stream()).toList())
-        .otherwise(List.of());
-  }
-
-  private Future<List<Traffic>> traffic(String proc) {
-    DescribeProc query = new DescribeProc(false);
+    String proc = Addresses.proc(procs.agents().get(0).agent());
     return services
         .transport()
-        .ask(Addresses.proc(proc), Action.DESCRIBE_PROC, query, ProcState.class, PROC_TIMEOUT)
-        .map(ProcState::traffic);
-  }
-
-  /** The addresses of each clustered service, as the first of its procs reports them. */
-  private Future<Map<String, List<String>>> addresses() {
-    Map<String, List<String>> byService = new HashMap<>();
-    return services
-        .registry()
-        .meshes()
-        .list()
-        .map(all -> all.stream().filter(mesh -> mesh.isService() && mesh.isRunning()).toList())
-        .compose(
-            all ->
-                all.size() < 2
-                    ? Future.succeededFuture()
-                    : Future.all(all.stream().map(mesh -> addAddresses(mesh, byService)).toList()))
-        .map(byService);
-  }
-
-  private Future<?> addAddresses(MeshRecord actors, Map<String, List<String>> byService) {
-    return traffic(actors.members().get(0))
-        .map(all -> all.stream().filter(one -> one.mesh().equals(actors.name())))
-        .onSuccess(own -> own.forEach(one -> byService.put(actors.name(), one.addresses())))
-        .otherwiseEmpty();
+        .ask(proc, Action.DESCRIBE_PROC, new DescribeProc(false), ProcState.class, PROC_TIMEOUT)
+        .map(ProcState::traffic)
+        .map(all -> all.stream().flatMap(one -> one.warnings().orElse(List.of()).stream()).toList())
+        .otherwise(List.of());
   }
 }

@@ -227,8 +227,10 @@ final class ServiceVerbsIT {
     assertReplicas("till", 2);
     assertServes(port, "v2 clustered");
 
-    assertThat(get(library.deploy(spec("v1", "staging", FreePorts.one()).clustered())).warnings())
-        .anyMatch(warning -> warning.contains("service till also consumes orders"));
+    ServiceSpec second = spec("v1", "staging", FreePorts.one()).verticle("com.acme.Shop");
+    assertThatThrownBy(() -> get(library.deploy(second)))
+        .hasMessageContainingAll("share the event bus with service till", "--clustered");
+    get(library.deploy(second.clustered()));
     get(handle("till").stop("a test"));
     assertRemoved("till");
     get(library.undeploy("staging", "a test"));

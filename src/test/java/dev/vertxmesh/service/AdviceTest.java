@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,20 +90,6 @@ class AdviceTest {
         .singleElement()
         .asString()
         .contains("3 requests were interrupted", "replica 1", "--stop-timeout");
-  }
-
-  @Test
-  void warnsIfAnotherServiceConsumesTheSameAddress() {
-    Map<String, List<String>> addresses =
-        Map.of(
-            "staging", List.of("orders", "stock"),
-            "production", List.of("orders", "payments"),
-            "mail", List.of("letters"));
-    assertThat(Advice.sharedAddresses("staging", addresses))
-        .singleElement()
-        .asString()
-        .contains("service production also consumes orders on", "--standalone");
-    assertThat(Advice.sharedAddresses("mail", addresses)).isEmpty();
   }
 
   private static MeshEvent stop(String message, int interrupted) {
