@@ -48,6 +48,7 @@ public enum Capability {
       "ScheduledTasks",
       "Timers",
       "FutureTimer",
+      "Leases",
       "PendingReply",
       "Registrations"),
   INJECTED_CHILDREN(

@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
@@ -100,6 +101,11 @@ public final class CloseHooks {
     }
   }
 
+  /** Whether {@code hook} would cancel a timer that belongs to a client instead of a verticle. */
+  static boolean cancelsTimerOfClient(Closeable hook) {
+    return Contexts.isTimer(hook) && Capability.WAITS.isAvailable() && Timers.isOfClient(hook);
+  }
+
   /** The hooks of a context that this library has built. */
   static final class Observed extends CloseFuture {
 
@@ -117,12 +123,7 @@ public final class CloseHooks {
 
     @Override
     public synchronized boolean add(Closeable hook) {
-      // A closing Vert.x takes no further hooks, so the verticle then owns the client itself.
-      if (isClientOfSharedResource(hook) && ofVertx.add(hook)) {
-        // Its users refer to it only weakly, so it needs an owner until it is closed.
-        if (hook instanceof NetClientInternal client) {
-          client.closeFuture().onComplete(closed -> ofVertx.remove(hook));
-        }
+      if (cancelsTimerOfClient(hook) || (isClientOfSharedResource(hook) && giveToVertx(hook))) {
         return true;
       }
       if (closing) {
@@ -130,6 +131,21 @@ public final class CloseHooks {
       }
       observer.onAdded(hook);
       return super.add(hook);
+    }
+
+    /** Returns false once Vert.x has closed its clients. */
+    private boolean giveToVertx(Closeable hook) {
+      if (ofVertx.future().isComplete()) {
+        return false;
+      }
+      if (!ofVertx.add(hook)) {
+        // A closing Vert.x takes no further hooks, although its verticles still serve.
+        ofVertx.future().onComplete(closed -> hook.close(Promise.promise()));
+      } else if (hook instanceof NetClientInternal client) {
+        // Its users refer to it only weakly, so it needs an owner until it is closed.
+        client.closeFuture().onComplete(closed -> ofVertx.remove(hook));
+      }
+      return true;
     }
 
     @Override

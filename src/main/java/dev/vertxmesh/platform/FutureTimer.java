@@ -68,7 +68,8 @@ public final class FutureTimer implements Wait {
   }
 
   @Override
-  public void fail(String reason) {
+  public boolean fail(String reason) {
     timer.tryFail(new CancellationException(reason));
+    return true;
   }
 }

@@ -59,6 +59,9 @@ public final class HookMaps {
 
     @Override
     public CloseFuture put(Closeable hook, CloseFuture owner) {
+      if (CloseHooks.cancelsTimerOfClient(hook)) {
+        return null;
+      }
       observer.onAdded(hook);
       return super.put(hook, owner);
     }

@@ -68,7 +68,8 @@ public final class PendingReply implements Wait {
   }
 
   @Override
-  public void fail(String reason) {
+  public boolean fail(String reason) {
     PrivateMembers.call(FAIL, handler, new ReplyException(ReplyFailure.ERROR, reason));
+    return true;
   }
 }

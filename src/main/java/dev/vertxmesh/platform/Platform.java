@@ -21,6 +21,7 @@ public final class Platform {
   static final List<String> VERTX_USERS =
       List.of(
           "Blocking",
+          "ClientTimers",
           "CloseHooks",
           "ClusterManagers",
           "Contexts",

@@ -95,7 +95,7 @@ public final class ScheduledTasks extends AbstractQueue<DefaultPromise<?>>
 
   private void guard(DefaultPromise<?> scheduled, Object task) {
     Context context = Timers.contextOf(task);
-    if (context != null && !Timers.isTimeoutOfReply(task)) {
+    if (context != null && !Timers.isOfClient(task)) {
       listener
           .guardOf(context, Timers.isPeriodic((Closeable) task))
           .ifPresent(mayFire -> TASK.set(scheduled, (Object) Timers.guarded(task, mayFire)));

@@ -46,8 +46,11 @@ public final class Timers {
     return TIMER.isInstance(task) ? (Context) CONTEXT.get(task) : null;
   }
 
-  static boolean isTimeoutOfReply(Object timer) {
-    return PendingReply.of(TASK.get(timer)).isPresent();
+  /** Whether a close hook or an event loop's task is one of the {@link ClientTimers}. */
+  static boolean isOfClient(Object timer) {
+    return TIMER.isInstance(timer)
+        && !(boolean) PERIODIC.get(timer)
+        && ClientTimers.includes(TASK.get(timer));
   }
 
   /** A task like {@code timer}, which asks {@code mayFire} on its context whenever it is due. */
@@ -84,19 +87,22 @@ public final class Timers {
 
     /** Fails the promises of a one-shot timer, as in {@code id -> promise.complete()}. */
     @Override
-    public void fail(String reason) {
+    public boolean fail(String reason) {
       Object handler = continuation();
       Class<?> type = handler.getClass();
       if (isPeriodic(timer) || !(type.isSynthetic() || type.isAnonymousClass())) {
-        return;
+        return false;
       }
+      boolean found = false;
       for (Field captured : type.getDeclaredFields()) {
         if (Promise.class.isAssignableFrom(captured.getType())
             && !Modifier.isStatic(captured.getModifiers())
             && PrivateMembers.read(captured, handler) instanceof Promise<?> promise) {
           promise.tryFail(new CancellationException(reason));
+          found = true;
         }
       }
+      return found;
     }
   }
 }

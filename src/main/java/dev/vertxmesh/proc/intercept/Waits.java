@@ -1,9 +1,11 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.FutureTimer;
+import dev.vertxmesh.platform.Leases;
 import dev.vertxmesh.platform.PendingReply;
 import dev.vertxmesh.platform.Timers;
 import dev.vertxmesh.platform.Wait;
@@ -29,7 +31,7 @@ import java.util.function.Consumer;
  * holds. Thread-safe.
  *
  * <p>A loop may ignore the failure, and wait again. So each unit of work gets only a few further
- * failures. Its next wait never completes.
+ * failures. Its next wait never completes, and the SQL connections of its callbacks are released.
  */
 final class Waits {
 
@@ -61,6 +63,10 @@ final class Waits {
   /** Lets all waits behave as on plain Vert.x from now on, because no successor needs anything. */
   void leaveAlone() {
     leftAlone = true;
+  }
+
+  boolean isLeftAlone() {
+    return leftAlone;
   }
 
   /** Returns what takes over a timer that is created now. The timers of stop() may still fire. */
@@ -216,7 +222,7 @@ final class Waits {
           if (countRefusal(wait.context()) <= FURTHER_FAILURES) {
             fail(wait);
           } else {
-            wait.abandon();
+            abandon(wait);
           }
         });
   }
@@ -228,10 +234,18 @@ final class Waits {
   private static void fail(Wait wait) {
     FAILING.set(true);
     try {
-      wait.fail(REASON);
+      if (!wait.fail(REASON)) {
+        abandon(wait);
+      }
     } finally {
       FAILING.remove();
     }
+  }
+
+  /** The connections stay open until the undeployment, because stop() may need them. */
+  private static void abandon(Wait wait) {
+    wait.abandon();
+    CloseHooks.closed(wait.context()).onComplete(undeployed -> Leases.release(wait));
   }
 
   /** Runs {@code task} outside of any lock, and after the verticle has added its callbacks. */
