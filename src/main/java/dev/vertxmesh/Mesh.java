@@ -150,6 +150,11 @@ public final class Mesh implements Shareable {
   /** Creates an instance that is not shared, so that the settings apply only to it. */
   public static Mesh separate(Vertx vertx, MeshOptions options) {
     Platform.requireVertx();
+    // What is created with the Vertx of a verticle would stop with that verticle.
+    return on(Contexts.eventBus(vertx).owner(), options);
+  }
+
+  private static Mesh on(Vertx vertx, MeshOptions options) {
     JacksonCheck.run();
     ApplicationMeters.limitAddressLabels(vertx);
     FailoverOptions cluster = FailoverOptions.defaultOf(vertx);

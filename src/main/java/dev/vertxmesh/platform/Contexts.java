@@ -209,14 +209,14 @@ public final class Contexts {
     ((ContextInternal) context).dispatch(event, handler);
   }
 
-  /** Calls {@code task} now, on this thread, so that what it creates belongs to no verticle. */
-  public static <T> T callOutsideVerticles(Vertx vertx, Callable<T> task) throws Exception {
-    ContextInternal neutral = (ContextInternal) eventBus(vertx);
-    ContextInternal previous = neutral.beginDispatch();
+  /** Calls {@code task} now, on this thread, so that what it creates belongs to {@code owner}. */
+  public static <T> T callFor(Context owner, Callable<T> task) throws Exception {
+    ContextInternal context = (ContextInternal) owner;
+    ContextInternal previous = context.beginDispatch();
     try {
       return task.call();
     } finally {
-      neutral.endDispatch(previous);
+      context.endDispatch(previous);
     }
   }
 

@@ -3,9 +3,7 @@ package dev.vertxmesh.availability;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.vertxmesh.FreePorts;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.platform.Contexts;
@@ -21,7 +19,6 @@ import io.vertx.redis.client.Response;
 import io.vertx.sqlclient.Pool;
 import io.vertx.sqlclient.PoolOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -42,14 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("clients")
 class SharedResourcesTest {
 
-  private static final Path REDIS_SERVER = Path.of("/usr/bin/redis-server");
-  private static final int REDIS_PORT = FreePorts.one();
-  private static final String REDIS_URL = "redis://127.0.0.1:" + REDIS_PORT;
-
   @AutoClose private static Postgres postgres;
-
-  @AutoClose("destroy")
-  private static Process redis;
+  @AutoClose private static RedisServer redis;
 
   private final Vertx vertx = Vertx.vertx();
   private final List<Instance> started = new CopyOnWriteArrayList<>();
@@ -58,7 +49,7 @@ class SharedResourcesTest {
     private final List<String> prices = new CopyOnWriteArrayList<>();
 
     Instance(Pool pool) {
-      super(pool, REDIS_URL);
+      super(pool, redis.url());
     }
 
     @Override
@@ -82,25 +73,8 @@ class SharedResourcesTest {
 
   @BeforeAll
   static void startServers(@TempDir Path directory) throws IOException {
-    assumeTrue(Files.isExecutable(REDIS_SERVER), "Redis is not installed");
+    redis = new RedisServer(directory);
     postgres = Postgres.start();
-    Path log = directory.resolve("redis.log");
-    redis =
-        new ProcessBuilder(
-                REDIS_SERVER.toString(),
-                "--bind",
-                "127.0.0.1",
-                "--port",
-                Integer.toString(REDIS_PORT),
-                "--save",
-                "")
-            .directory(directory.toFile())
-            .redirectOutput(log.toFile())
-            .start();
-
-    await()
-        .until(
-            () -> redis.isAlive() && Files.readString(log).contains("Ready to accept connections"));
   }
 
   @AfterEach
@@ -112,7 +86,7 @@ class SharedResourcesTest {
   @ValueSource(strings = {"deployVerticle", "supervise"})
   void aSuccessorHasThePoolAClosedBreakerAndTheOnlySubscription(String call) {
     Pool pool = Pool.pool(vertx, postgres.options(), new PoolOptions());
-    Redis publisher = Redis.createClient(vertx, REDIS_URL);
+    Redis publisher = Redis.createClient(vertx, redis.url());
     Mesh mesh = Mesh.create(vertx);
     Future<?> deployed =
         call.equals("supervise")

@@ -11,6 +11,7 @@ import dev.vertxmesh.platform.InjectedChildren;
 import dev.vertxmesh.platform.ScheduledTasks;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.platform.Timers;
+import dev.vertxmesh.platform.WorkerThreads;
 import dev.vertxmesh.protocol.LocalActor;
 import io.netty.channel.EventLoop;
 import io.vertx.core.Closeable;
@@ -36,6 +37,8 @@ import java.util.function.Supplier;
  * on it, even through an injected Vertx. Thread-safe.
  */
 public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, LocalActor.Member {
+
+  private static final Object CHOSEN = new Object();
 
   private final Caller actor;
   private final boolean child;
@@ -65,6 +68,9 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
       DeploymentOptions options,
       Caller actor,
       Supplier<EventLoop> loop) {
+    if (options.getWorkerPoolName() != null) {
+      WorkerThreads.keepPool(vertx, options);
+    }
     return Capability.INJECTED_CHILDREN.isAvailable() && DirectDeployment.suits(options)
         ? DirectDeployment.deploy(
             vertx, verticle, options, new OwnedContext(actor, false), loop.get())
@@ -120,6 +126,36 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
 
   boolean isClosed() {
     return closed;
+  }
+
+  /** Whether it has closed, other than by an undeployment that leaves its work to plain Vert.x. */
+  boolean refusesWork() {
+    return closing && !actor.gate().waits().isLeftAlone();
+  }
+
+  /** Makes a call to the Vertx of this context, which owns the result on whichever thread. */
+  <T> T own(Callable<T> call) throws Exception {
+    return leavesResultTo(Vertx.currentContext()) ? call.call() : Contexts.callFor(context, call);
+  }
+
+  /** Whether a result belongs to the calling context, which may be null, as on plain Vert.x. */
+  private boolean leavesResultTo(Context current) {
+    if (closing && !refusesWork()) {
+      return true;
+    }
+    if (CloseHooks.observerOf(current) instanceof OwnedContext caller) {
+      // A running actor may have borrowed the Vertx of a deployed or a stopped one.
+      return caller.actor == actor || (!caller.closing && (closing || actor.staysAvailable()));
+    }
+    // The close hooks run on another context of the deployment.
+    return current != null
+        && (context.deploymentID().equals(current.deploymentID()) || current.get(CHOSEN) != null);
+  }
+
+  /** Notes a context that a verticle has created, so that its calls there stay on that context. */
+  static Context choose(Context created) {
+    created.put(CHOSEN, true);
+    return created;
   }
 
   // Starting
@@ -181,7 +217,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   @Override
   public void onAdded(Closeable hook) {
     if (hook instanceof MessageConsumer<?> consumer) {
-      TrackedConsumer.adopt(consumer, actor);
+      TrackedConsumer.adopt(consumer, this);
     } else if (hook instanceof Handler<?>) {
       remember(
           hook, Contexts.isTimer(hook) && Vertx.currentContext() == context && isOneShot(hook));

@@ -4,6 +4,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -21,6 +22,22 @@ public final class Proxies {
 
   private static final VarHandle ELEMENT = MethodHandles.arrayElementVarHandle(Object[].class);
 
+  /** A proxy has all interfaces of its target, because libraries cast a Vertx to internal ones. */
+  private static final ClassValue<Class<?>[]> INTERFACES =
+      new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> target) {
+          Set<Class<?>> interfaces = new LinkedHashSet<>();
+          for (Class<?> type = target; type != null; type = type.getSuperclass()) {
+            interfaces.addAll(List.of(type.getInterfaces()));
+          }
+          interfaces.removeIf(
+              type ->
+                  !type.getModule().isExported(type.getPackageName(), Proxies.class.getModule()));
+          return interfaces.toArray(Class<?>[]::new);
+        }
+      };
+
   private Proxies() {}
 
   // These give an argument of a proxy its generic type back, which the interface has checked.
@@ -37,30 +54,45 @@ public final class Proxies {
     return (MessageConsumer<T>) ELEMENT.get(new Object[] {argument}, 0);
   }
 
-  /**
-   * Creates a proxy with all interfaces of {@code target}, because libraries cast a Vertx to
-   * internal ones.
-   */
+  /** Creates a proxy of {@code target} that passes each call to {@code interceptor}. */
   public static Object of(Object target, Interceptor interceptor) {
-    Set<Class<?>> interfaces = new LinkedHashSet<>();
-    for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
-      interfaces.addAll(List.of(type.getInterfaces()));
+    return new Forwarder() {
+      @Override
+      Object target() {
+        return target;
+      }
+
+      @Override
+      Object call(Method method, Object[] arguments) throws Exception {
+        return interceptor.call(method, arguments);
+      }
+    }.newProxy();
+  }
+
+  /** Takes the calls of a proxy, which equals its target and the other proxies of that. */
+  abstract static class Forwarder implements InvocationHandler {
+
+    abstract Object target();
+
+    abstract Object call(Method method, Object[] arguments) throws Exception;
+
+    final Object newProxy() {
+      Class<?> type = target().getClass();
+      return Proxy.newProxyInstance(type.getClassLoader(), INTERFACES.get(type), this);
     }
-    interfaces.removeIf(
-        type -> !type.getModule().isExported(type.getPackageName(), Proxies.class.getModule()));
-    return Proxy.newProxyInstance(
-        target.getClass().getClassLoader(),
-        interfaces.toArray(Class<?>[]::new),
-        (self, method, arguments) -> {
-          if (method.getName().equals("equals")) {
-            return self == arguments[0] || target.equals(arguments[0]);
-          }
-          try {
-            Object result = interceptor.call(method, arguments);
-            return result == target ? self : result;
-          } catch (InvocationTargetException thrown) {
-            throw thrown.getCause();
-          }
-        });
+
+    @Override
+    public final Object invoke(Object self, Method method, Object[] arguments) throws Throwable {
+      if (method.getName().equals("equals")) {
+        Object other = arguments[0];
+        return target().equals(other) || (other instanceof Proxy && other.equals(target()));
+      }
+      try {
+        Object result = call(method, arguments);
+        return result == target() ? self : result;
+      } catch (InvocationTargetException thrown) {
+        throw thrown.getCause();
+      }
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
+import dev.vertxmesh.platform.ClientTimers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.FutureTimer;
 import dev.vertxmesh.proc.intercept.Proxies.Interceptor;
@@ -25,56 +26,92 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 /**
- * The Vertx that all actors of a proc are given. It records each actor's {@link Endpoints}, and
- * reports to the actor's context the exceptions that Vert.x would not: those in consumers, which
- * Vert.x 5.2 swallows, and those in child verticles.
+ * Gives each verticle of a proc a Vertx of its own, which knows its owner on any thread. That
+ * records each actor's {@link Endpoints}, and reports to the actor's context the exceptions that
+ * Vert.x would not: those in consumers, which Vert.x 5.2 swallows, and those in child verticles.
  */
 public final class SupervisedVertx {
 
-  private final Vertx supervised;
+  private final Vertx vertx;
+  private final boolean mayClose;
   private final Listeners listeners = new Listeners();
-  private final AtomicReference<EventBus> eventBus = new AtomicReference<>();
+
+  /** Null until a verticle uses the event bus. */
+  private SupervisedEventBus sharedBus;
 
   /** With {@code mayClose}, the actors may close {@code vertx}, as plain verticles may. */
   public SupervisedVertx(Vertx vertx, boolean mayClose) {
-    this.supervised =
-        (Vertx)
-            Proxies.of(
-                vertx,
-                (method, arguments) ->
-                    switch (method.getName()) {
-                      case "eventBus" -> eventBus(vertx);
-                      case "createHttpServer", "createNetServer", "httpServerBuilder" ->
-                          supervise(method.invoke(vertx, arguments), enablesTls(arguments));
-                      case "createDatagramSocket" ->
-                          datagrams(vertx, method.invoke(vertx, arguments));
-                      case "deployVerticle" -> deploy(vertx, method, arguments);
-                      case "timer" -> timer(vertx, method, arguments);
-                      case "setTimer", "setPeriodic" ->
-                          method.invoke(vertx, guarded(method, arguments));
-                      // The timers of a shared pool must survive the restart of its first user.
-                      case "createSharedResource" ->
-                          Contexts.callOutsideVerticles(
-                              vertx, () -> method.invoke(vertx, arguments));
-                      case "close" -> mayClose ? method.invoke(vertx, arguments) : refuseClose();
-                      default -> method.invoke(vertx, arguments);
-                    });
+    this.vertx = vertx;
+    this.mayClose = mayClose;
   }
 
-  /** Generates the proxy only for verticles that use the event bus. */
-  private EventBus eventBus(Vertx vertx) {
-    if (eventBus.get() == null) {
-      eventBus.compareAndSet(null, SupervisedEventBus.of(vertx.eventBus()));
+  /** The Vertx of one verticle. */
+  private final class Own extends Proxies.Forwarder {
+
+    private final OwnedContext owner;
+
+    /** Null until its first use, to keep idle actors small. */
+    private volatile EventBus bus;
+
+    Own(OwnedContext owner) {
+      this.owner = owner;
     }
-    return eventBus.get();
+
+    @Override
+    Object target() {
+      return vertx;
+    }
+
+    @Override
+    Object call(Method method, Object[] arguments) throws Exception {
+      return switch (method.getName()) {
+        case "eventBus" -> bus == null ? createEventBus() : bus;
+        case "createHttpServer", "createNetServer", "httpServerBuilder" ->
+            supervise(owner, method.invoke(vertx, arguments), enablesTls(arguments));
+        case "createDatagramSocket" ->
+            owner.own(() -> datagrams(vertx, method.invoke(vertx, arguments)));
+        case "createHttpClient",
+            "createWebSocketClient",
+            "createNetClient",
+            "createSharedWorkerExecutor",
+            "registerResource" ->
+            owner.own(() -> method.invoke(vertx, arguments));
+        case "createContext",
+            "createEventLoopContext",
+            "createWorkerContext",
+            "createVirtualThreadContext" ->
+            OwnedContext.choose((Context) method.invoke(vertx, arguments));
+        case "deployVerticle" -> owner.own(() -> deploy(vertx, method, arguments));
+        case "timer" -> owner.own(() -> timer(vertx, method, arguments));
+        case "setTimer", "setPeriodic" ->
+            method.getName().equals("setTimer") && ClientTimers.includes(arguments[1])
+                ? method.invoke(vertx, arguments)
+                : owner.own(() -> method.invoke(vertx, guarded(method, arguments)));
+        // The timers of a shared pool must not keep the context of its first user.
+        case "createSharedResource" ->
+            Contexts.callFor(Contexts.eventBus(vertx), () -> method.invoke(vertx, arguments));
+        case "close" -> mayClose ? method.invoke(vertx, arguments) : refuseClose();
+        default -> method.invoke(vertx, arguments);
+      };
+    }
+
+    private synchronized EventBus createEventBus() {
+      bus = bus == null ? sharedBus().of(owner) : bus;
+      return bus;
+    }
+  }
+
+  private synchronized SupervisedEventBus sharedBus() {
+    sharedBus = sharedBus == null ? new SupervisedEventBus(vertx.eventBus()) : sharedBus;
+    return sharedBus;
   }
 
   /** Starts {@code verticle} on {@code context}, as {@link Deployable#deploy} does. */
   public Future<?> start(Deployable verticle, Context context) throws Exception {
+    Vertx supervised = (Vertx) new Own(OwnedContext.of(context).orElseThrow()).newProxy();
     if (verticle instanceof VerticleBase base) {
       base.init(supervised, context);
       return base.start();
@@ -169,7 +206,8 @@ public final class SupervisedVertx {
 
   // Servers
 
-  private Object supervise(Object created, boolean tls) {
+  private static Object supervise(OwnedContext owner, Object created, boolean tls)
+      throws Exception {
     // Anything other than a server is an HttpServerBuilder, a type that Vert.x 5.0 lacks.
     if (!(created instanceof HttpServer || created instanceof NetServer)) {
       AtomicBoolean builderTls = new AtomicBoolean();
@@ -178,12 +216,16 @@ public final class SupervisedVertx {
           (method, arguments) -> {
             builderTls.compareAndSet(false, enablesTls(arguments));
             Object result = method.invoke(created, arguments);
-            return result instanceof HttpServer ? supervise(result, builderTls.get()) : result;
+            return result instanceof HttpServer
+                ? supervise(owner, result, builderTls.get())
+                : result;
           });
     }
-    return Caller.current()
-        .map(actor -> new TrackedServer(created, tls, actor).proxy())
-        .orElse(created);
+    return owner.own(
+        () ->
+            Caller.current()
+                .map(actor -> new TrackedServer(created, tls, actor).proxy(owner))
+                .orElse(created));
   }
 
   private static Object datagrams(Vertx vertx, Object socket) {

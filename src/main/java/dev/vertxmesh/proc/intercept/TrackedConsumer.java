@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.service.serving.Call;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
@@ -38,8 +39,11 @@ final class TrackedConsumer {
 
   private final MessageConsumer<Object> consumer;
   private final boolean local;
+
+  /** Null if no actor has created it. */
+  private final OwnedContext creator;
+
   private final Optional<Caller> actor;
-  private final Optional<Gate> gate;
   private final Optional<Endpoints> endpoints;
   private final boolean isolates;
 
@@ -48,12 +52,12 @@ final class TrackedConsumer {
 
   private volatile boolean pointToPoint;
 
-  /** Without an {@code actor}, it only reports exceptions. */
-  TrackedConsumer(MessageConsumer<?> consumer, boolean local, Optional<Caller> actor) {
+  /** If {@code context} is null or no actor's, it only reports exceptions. */
+  TrackedConsumer(MessageConsumer<?> consumer, boolean local, Context context) {
     this.consumer = Proxies.consumer(consumer);
     this.local = local;
-    this.actor = actor;
-    this.gate = actor.map(Caller::gate);
+    this.creator = OwnedContext.of(context).orElse(null);
+    this.actor = Caller.of(context);
     this.isolates = actor.filter(Caller::isolates).isPresent();
     this.delaysStart = actor.filter(Caller::staysInThisJvm).isEmpty();
     // The router already waits for the asks in an inbox; only a health gate needs them counted.
@@ -63,8 +67,9 @@ final class TrackedConsumer {
             .map(Caller::endpoints);
   }
 
-  /** Takes note of a consumer that {@code actor} is registering, and tracks an injected one. */
-  static void adopt(MessageConsumer<?> consumer, Caller actor) {
+  /** Takes note of a consumer that {@code creator} is registering, and tracks an injected one. */
+  static void adopt(MessageConsumer<?> consumer, OwnedContext creator) {
+    Caller actor = creator.actor();
     if (actor.startsFirst() && isPlain(consumer)) {
       actor.endpoints().onRegistering(consumer);
     }
@@ -72,7 +77,7 @@ final class TrackedConsumer {
         && !Addresses.isInternal(consumer.address())
         && Capability.INJECTED_CONSUMERS.isAvailable()) {
       TrackedConsumer tracked =
-          new TrackedConsumer(consumer, Routes.isLocalOnly(consumer), Optional.of(actor));
+          new TrackedConsumer(consumer, Routes.isLocalOnly(consumer), creator.context());
       if (Consumers.wrap(consumer, tracked::supervise)) {
         // The registration is not finished yet, and holds locks of Vert.x.
         Registrations.contextOf(consumer).runOnContext(turn -> tracked.addToEndpoints());
@@ -135,14 +140,26 @@ final class TrackedConsumer {
   }
 
   private MessageConsumer<?> register(Runnable registration) {
+    if (isTooLate()) {
+      return consumer;
+    }
     REGISTERING.set(true);
     try {
       registration.run();
     } finally {
       REGISTERING.remove();
     }
-    addToEndpoints();
+    if (isTooLate()) {
+      consumer.unregister();
+    } else {
+      addToEndpoints();
+    }
     return consumer;
+  }
+
+  /** Vert.x would keep the consumer of a closed context for ever, beside that of its successor. */
+  private boolean isTooLate() {
+    return creator != null && creator.refusesWork();
   }
 
   private Function<Message<Object>, Future<?>> supervise(
@@ -150,10 +167,11 @@ final class TrackedConsumer {
     boolean inbox = ActorAddress.isInbox(consumer.address());
     Function<Message<Object>, Future<?>> processor =
         inbox && actor.isPresent() ? actor.get().inboxOf(handler) : handler;
-    if (inbox && gate.isPresent()) {
-      gate.get().lifecycle().trackInbox();
+    Gate gate = actor.map(Caller::gate).orElse(null);
+    if (inbox && gate != null) {
+      gate.lifecycle().trackInbox();
       if (Capability.HELD_MESSAGES.isAvailable()) {
-        Diversion.onOverflow(consumer, new InboxBuffer(gate.get().lifecycle()));
+        Diversion.onOverflow(consumer, new InboxBuffer(gate.lifecycle()));
       }
     }
     return message -> {
@@ -161,7 +179,7 @@ final class TrackedConsumer {
         return Future.succeededFuture();
       }
       Envelope envelope = inbox ? Envelope.of(message) : null;
-      if (gate.isPresent() && !gate.get().admits(envelope)) {
+      if (gate != null && !gate.admits(envelope)) {
         return refuse(message);
       }
       return endpoints.isPresent()

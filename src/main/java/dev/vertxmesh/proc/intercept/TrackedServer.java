@@ -83,14 +83,18 @@ final class TrackedServer {
     this.context = Contexts.unwrap(Vertx.currentContext());
   }
 
-  Object proxy() {
+  Object proxy(OwnedContext creator) {
     return Proxies.of(
         server,
         (method, arguments) ->
             switch (method.getName()) {
               case "listen" ->
-                  onListen(
-                      owner.receiver().listen(() -> (Future<?>) method.invoke(server, arguments)));
+                  creator.own(
+                      () ->
+                          onListen(
+                              owner
+                                  .receiver()
+                                  .listen(() -> (Future<?>) method.invoke(server, arguments))));
               case "requestHandler" ->
                   arguments == null
                       ? handler
