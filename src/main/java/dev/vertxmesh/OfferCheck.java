@@ -21,6 +21,7 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import java.lang.ref.WeakReference;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -89,13 +91,7 @@ final class OfferCheck {
     spec.type = kind.type();
     spec.extent = Extent.of(OfferKind.DIMENSION, count);
     spec.config = new JsonObject();
-    SpawnMesh mesh = spec.build();
-    Deployable first = create(name, supplier);
-    refuseIf(
-        first == create(name, supplier),
-        name,
-        "its supplier returns the same instance each time, but a restart needs a new one: call the constructor in the supplier");
-    return new OfferedVerticle(mesh, actors.config, supplier, loaderOf(actors))
+    return new OfferedVerticle(spec.build(), actors.config, onlyNew(supplier), loaderOf(actors))
         .with(new DeploymentOptions(actors.deployment).setInstances(1));
   }
 
@@ -227,19 +223,23 @@ final class OfferCheck {
             .anyMatch(constructor -> constructor.getParameterCount() == 0);
   }
 
-  private static Deployable create(String name, Supplier<? extends Deployable> supplier) {
-    Deployable verticle;
-    try {
-      verticle = supplier.get();
-    } catch (RuntimeException | LinkageError thrown) {
-      throw new IllegalArgumentException(
-          "mesh '%s': its supplier has thrown %s. Move work that can fail to start(), which is retried"
-              .formatted(name, thrown),
-          thrown);
-    }
-    refuseIf(
-        verticle == null, name, "its supplier has returned null; it must return a new verticle");
-    return verticle;
+  /**
+   * Fails a start that gets the verticle of the previous one, unless that is a lambda, which has no
+   * state. A trial call would run the side effects of a constructor in each JVM.
+   */
+  private static Supplier<Deployable> onlyNew(Supplier<? extends Deployable> supplier) {
+    AtomicReference<WeakReference<Deployable>> previous =
+        new AtomicReference<>(new WeakReference<>(null));
+    return () -> {
+      Deployable verticle = supplier.get();
+      if (verticle != null
+          && previous.getAndSet(new WeakReference<>(verticle)).refersTo(verticle)
+          && !verticle.getClass().isSynthetic()) {
+        throw new IllegalStateException(
+            "the supplier has returned the same verticle again, but each start needs a new one: call the constructor in the supplier");
+      }
+      return verticle;
+    };
   }
 
   static void refuseIf(boolean wrong, String name, String remedy) {

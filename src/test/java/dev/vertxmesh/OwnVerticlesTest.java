@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.testing.TestMesh;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -22,6 +23,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The three calls in one JVM, judged by a ledger that the verticles write. */
 @Tag("slow")
@@ -212,17 +215,48 @@ class OwnVerticlesTest {
   }
 
   @Test
-  void badInputIsRefusedWithTheRemedyAndChangesNothing() {
+  void supplierIsCalledOnlyForAStart() {
+    AtomicInteger created = new AtomicInteger();
+    Supplier<Counting> counted =
+        () -> {
+          created.incrementAndGet();
+          return new Counting();
+        };
+
+    count(await(mesh.singleton("counted", counted)));
+
+    assertThat(created).hasValue(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"returned null", "no pool", "call the constructor in the supplier"})
+  void supplierWithoutANewVerticleFailsTheStartWithItsCause(String cause) {
     Counting only = new Counting();
-    refused(mesh.supervise("bad", () -> null), "must return a new verticle");
-    refused(mesh.singleton("bad", () -> only), "call the constructor in the supplier");
-    refused(
-        mesh.singleton(
-            "bad",
-            () -> {
-              throw new IllegalStateException("no pool");
-            }),
-        "no pool");
+    Supplier<Counting> supplier =
+        () ->
+            switch (cause) {
+              case "returned null" -> null;
+              case "no pool" -> throw new IllegalStateException("no pool");
+              default -> only;
+            };
+    Promise<MeshEvent> failure = Promise.promise();
+    Vertx own = Vertx.vertx();
+    try {
+      await(
+          Mesh.create(own)
+              .supervise(
+                  ActorSpec.of("unsupplied", supplier)
+                      .deployment(new DeploymentOptions().setInstances(2))
+                      .onFailure(failure::tryComplete)));
+
+      assertThat(await(failure.future()).cause().message()).contains(cause);
+    } finally {
+      await(own.close());
+    }
+  }
+
+  @Test
+  void badInputIsRefusedWithTheRemedyAndChangesNothing() {
     refused(mesh.supervise("bad", null), "needs a supplier");
     refused(mesh.supervise(ActorSpec.of("bad", Named.class)), "needs a supplier");
     refused(mesh.spread("bad", 0, Counting::new), "from 1 to 4096");
