@@ -64,6 +64,19 @@ public final class JdbcArbiter implements Arbiter {
     return first instanceof SqlSession own ? own.beside(name) : open(name);
   }
 
+  /** Whether the other has the same data source and schema. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof JdbcArbiter same
+        && source.equals(same.source)
+        && schema.equals(same.schema);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(source, schema);
+  }
+
   /** Names the data source by its class, because its own text may have credentials. */
   @Override
   public String toString() {

@@ -51,6 +51,17 @@ public final class KubernetesArbiter implements Arbiter {
     return first instanceof KubernetesSession own ? own.beside(name) : open(name);
   }
 
+  /** Whether the other uses the same API server, as all of one pod do. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof KubernetesArbiter same && environment.equals(same.environment);
+  }
+
+  @Override
+  public int hashCode() {
+    return environment.hashCode();
+  }
+
   /** Names the store, without credentials. */
   @Override
   public String toString() {

@@ -23,6 +23,10 @@ import java.util.function.Supplier;
 public final class SqlArbiter implements Arbiter {
 
   private final Supplier<? extends Future<? extends SqlConnectOptions>> supplier;
+
+  /** The options as JSON, or else their supplier. */
+  private final Object source;
+
   private final Optional<String> schema;
   private final Duration deadline;
 
@@ -53,6 +57,7 @@ public final class SqlArbiter implements Arbiter {
   SqlArbiter(SqlConnectOptions options, Duration deadline) {
     SqlConnectOptions fixed = copy(Objects.requireNonNull(options, "options"));
     this.supplier = () -> Future.succeededFuture(fixed);
+    this.source = fixed.toJson();
     this.schema = Optional.empty();
     this.deadline = deadline;
     this.latest = Optional.of(fixed);
@@ -60,6 +65,7 @@ public final class SqlArbiter implements Arbiter {
 
   SqlArbiter(Supplier<? extends Future<? extends SqlConnectOptions>> options, Duration deadline) {
     this.supplier = Objects.requireNonNull(options, "options");
+    this.source = options;
     this.schema = Optional.empty();
     this.deadline = deadline;
     this.latest = Optional.empty();
@@ -67,6 +73,7 @@ public final class SqlArbiter implements Arbiter {
 
   private SqlArbiter(SqlArbiter other, Optional<String> schema) {
     this.supplier = other.supplier;
+    this.source = other.source;
     this.schema = schema;
     this.deadline = other.deadline;
     this.latest = other.latest;
@@ -134,6 +141,19 @@ public final class SqlArbiter implements Arbiter {
               latest = Optional.of(options);
               return Future.succeededFuture(options);
             });
+  }
+
+  /** Whether the other has equal options or the same supplier, and the same schema. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof SqlArbiter same
+        && source.equals(same.source)
+        && schema.equals(same.schema);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(source, schema);
   }
 
   /** Names the database and its server, without credentials. */
