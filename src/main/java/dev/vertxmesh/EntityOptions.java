@@ -17,7 +17,9 @@ import java.time.Duration;
  */
 public final class EntityOptions {
 
-  private static final long HEAP_PER_ENTITY = 10_000;
+  /** An entity with a timer, a consumer and a client takes a quarter of this. */
+  private static final long HEAP_PER_ENTITY = 40_000;
+
   private static final int VIRTUAL_THREADS_SINCE = 21;
 
   private Duration idle = Duration.ofMinutes(2);
@@ -38,7 +40,7 @@ public final class EntityOptions {
   /**
    * Limits the entities of this name in one JVM. At the limit, the one that has been idle for
    * longest stops; if none is idle, a call for a further id fails as {@code BUSY}. The default is
-   * one for each 10 kB of the maximum heap, so lower it for entities with more state than that.
+   * one for each 40 kB of the maximum heap, so lower it if an entity takes more than about 10 kB.
    */
   public EntityOptions atMost(int entities) {
     atMost = entities;
