@@ -240,8 +240,7 @@ public final class Mesh implements Shareable {
    * <p>Every JVM may supervise the same name, so the name of the mesh ends with an id of this JVM.
    * The events of all of them are also published at {@code mesh.events.NAME}.
    *
-   * @param verticle creates each instance. It is also called twice immediately, to check that it
-   *     returns new verticles; those are not deployed
+   * @param verticle creates a new verticle for each start
    * @return completed after the first attempt to start; a failed start is retried
    */
   public Future<ActorMesh> supervise(String name, Supplier<? extends Deployable> verticle) {
@@ -294,7 +293,8 @@ public final class Mesh implements Shareable {
       String cron,
       ScheduleOptions options,
       Function<JobRun, ? extends Future<?>> job) {
-    return declare(() -> ScheduleOptions.job(name, zone -> new Cron(cron, zone), options, job));
+    return declare(
+        name, () -> ScheduleOptions.job(name, zone -> new Cron(cron, zone), options, job));
   }
 
   /**
@@ -313,18 +313,16 @@ public final class Mesh implements Shareable {
       ScheduleOptions options,
       Function<JobRun, ? extends Future<?>> job) {
     return declare(
-        () -> ScheduleOptions.job(name, zone -> new Timetable.Every(interval), options, job));
+        name, () -> ScheduleOptions.job(name, zone -> new Timetable.Every(interval), options, job));
   }
 
-  private Future<ScheduledJob> declare(Supplier<Job> checked) {
-    Job job;
-    try {
-      job = checked.get();
-    } catch (IllegalArgumentException invalid) {
-      return Future.failedFuture(invalid);
-    }
-    return client.call(
-        () -> jobClient().declare(job, declared -> ScheduledJob.offer(this, declared, job)));
+  private Future<ScheduledJob> declare(String name, Supplier<Job> checked) {
+    return offering(
+        name,
+        () -> {
+          Job job = checked.get();
+          return jobClient().declare(job, declared -> ScheduledJob.offer(this, declared, job));
+        });
   }
 
   private JobClient jobClient() {
@@ -367,7 +365,8 @@ public final class Mesh implements Shareable {
       Supplier<Future<Map<String, JsonObject>>> keys,
       KeyOptions options,
       Function<String, ? extends Deployable> verticle) {
-    return client.call(
+    return offering(
+        name,
         () -> {
           OfferedVerticle offer =
               OfferCheck.perKey(client.vertx(), name, keys, options, verticle, nodeId());
@@ -483,7 +482,8 @@ public final class Mesh implements Shareable {
 
   private Future<ActorMesh> offer(
       OfferKind kind, ActorSpec spec, Supplier<OfferedVerticle> checked) {
-    return client.call(
+    return offering(
+        spec.name,
         () -> {
           if (DeployedVerticles.meshName(client.vertx(), spec.name).isPresent()) {
             throw new MeshException(
@@ -508,11 +508,22 @@ public final class Mesh implements Shareable {
         });
   }
 
+  private <T> Future<T> offering(String name, Supplier<Future<T>> call) {
+    return client
+        .call(call)
+        .andThen(
+            done -> {
+              if (done.failed()) {
+                ApplicationNode.of(client.vertx()).onRefused(name, done.cause());
+              }
+            });
+  }
+
   /**
    * Undoes this JVM's call of {@link #supervise}, {@code schedule}, {@code perKey}, {@code
    * onDemand}, {@link #spread} or {@link #singleton(String, Supplier)}, and releases the supplier.
    * The verticles move to the other JVMs that have made the call. If there is none, they stop, and
-   * the name is free again.
+   * the name is free again. After a call that has failed, it lets this JVM become ready without it.
    *
    * @return completed once they have moved or stopped; failed if this JVM has no such name, or if
    *     the state of a job that no JVM is known to declare may remain

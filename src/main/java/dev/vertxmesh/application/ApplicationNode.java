@@ -51,6 +51,7 @@ public final class ApplicationNode implements Shareable {
   private final Vertx vertx;
   private final Context context;
   private final Registry registry;
+  private final Refusals refusals;
 
   /** The accepted offers, by the name that the application has given. */
   private final Map<String, SpawnMesh> accepted = new ConcurrentHashMap<>();
@@ -69,6 +70,9 @@ public final class ApplicationNode implements Shareable {
   /** Whether the local readiness check has passed since the first offer. */
   private volatile boolean wasReady;
 
+  /** Whether it has passed at all. An invalid argument may be a user's input from then on. */
+  private volatile boolean hasPassed;
+
   private volatile boolean closing;
 
   /** The deployment of {@link Offers}, while there is one. */
@@ -86,6 +90,7 @@ public final class ApplicationNode implements Shareable {
     this.context = Contexts.eventBus(vertx);
     this.vertx = context.owner();
     this.registry = Registry.of(vertx);
+    this.refusals = new Refusals(this.vertx);
     CloseHooks.beforeClose(vertx, this::close);
     Journal.of(vertx).reportWith(this::describe);
   }
@@ -192,6 +197,13 @@ public final class ApplicationNode implements Shareable {
         });
   }
 
+  /** Takes note that a call which offers {@code name} has failed. */
+  public void onRefused(String name, Throwable cause) {
+    if (!closing && leaving.isEmpty()) {
+      refusals.add(name, cause, cause instanceof IllegalArgumentException ? !hasPassed : !wasReady);
+    }
+  }
+
   private Future<?> list() {
     if (listed.isEmpty()) {
       listed = Optional.of(vertx.deployVerticle(new Offers()).otherwiseEmpty());
@@ -231,6 +243,9 @@ public final class ApplicationNode implements Shareable {
         () -> {
           SpawnMesh spec = accepted.remove(name);
           jobs.remove(name);
+          if (refusals.remove(name) && spec == null) {
+            return Future.succeededFuture();
+          }
           if (spec == null) {
             throw ErrorCode.NOT_FOUND.because(
                 "this JVM has not passed that name to supervise, singleton or spread, or has withdrawn it already");
@@ -392,6 +407,10 @@ public final class ApplicationNode implements Shareable {
     if (awaitsHost || (!wasReady && registrations.get() > 0)) {
       return Future.succeededFuture(List.of("its verticles are starting"));
     }
+    List<String> refused = refusals.problems(accepted.keySet());
+    if (!refused.isEmpty()) {
+      return Future.succeededFuture(refused);
+    }
     Future<List<String>> ranks =
         host.map(Future::result)
             .map(part -> part.localProblem().map(problem -> problem.stream().toList()))
@@ -410,8 +429,9 @@ public final class ApplicationNode implements Shareable {
         .compose(found -> found.isEmpty() ? supervised : ranks)
         .onSuccess(
             found -> {
-              if (found.isEmpty() && hasOffers) {
-                wasReady = true;
+              if (found.isEmpty()) {
+                hasPassed = true;
+                wasReady = wasReady || hasOffers;
               }
             });
   }

@@ -8,11 +8,14 @@ import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.availability.WithoutClusterTest.Counter;
+import dev.vertxmesh.model.Status;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Metrics;
 import io.micrometer.core.instrument.search.Search;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -21,6 +24,7 @@ import io.vertx.micrometer.MicrometerMetricsOptions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +152,58 @@ class OwnOptionsTest {
             });
     assertThat(Mesh.create(vertx)).isSameAs(first);
     await(first.singleton("mail", Counter::new));
+  }
+
+  @Test
+  @Tag("clients")
+  void verticleThatCreatesItsArbiterInEachStartRestarts() {
+    vertx = Vertx.vertx();
+    try (Postgres database = Postgres.start()) {
+      Supplier<Deployable> main =
+          () ->
+              context ->
+                  Mesh.create(
+                          context.owner(),
+                          new MeshOptions()
+                              .application("shop")
+                              .arbiter(new SqlArbiter(database.options())))
+                      .singleton("billing", Counter::new);
+      ActorMesh supervised = await(Mesh.create(vertx).supervise("main", main));
+      await(supervised.running());
+
+      await(supervised.restart());
+
+      assertThat(await(supervised.states())).containsExactly(Status.RUNNING);
+      await(vertx.close());
+    }
+  }
+
+  @Test
+  void jvmWhoseStartHasARefusedCallIsNotReadyUntilThatIsRepeatedOrWithdrawn() {
+    vertx = Vertx.vertx();
+    Mesh mesh = Mesh.create(vertx);
+    await(mesh.singleton("billing", Counter::new).otherwiseEmpty());
+    await(mesh.schedule("purge", "daily", run -> Future.succeededFuture()).otherwiseEmpty());
+
+    assertThatThrownBy(() -> await(Future.future(mesh.localReadiness())))
+        .hasMessageContainingAll("'billing' has failed", "MeshOptions.arbiter", "'purge'");
+
+    await(mesh.supervise("billing", Counter::new));
+    await(mesh.withdraw("purge"));
+    await(Future.future(mesh.localReadiness()));
+  }
+
+  @Test
+  void badInputTakesNoJvmOutOfService() {
+    vertx = Vertx.vertx();
+    Mesh mesh = Mesh.create(vertx, new MeshOptions().arbiter(Arbiter.alone()));
+    await(Future.future(mesh.localReadiness()));
+
+    assertThatThrownBy(
+            () -> await(mesh.schedule("typed", "daily", run -> Future.succeededFuture())))
+        .isInstanceOf(IllegalArgumentException.class);
+
+    await(Future.future(mesh.localReadiness()));
   }
 
   @Test
