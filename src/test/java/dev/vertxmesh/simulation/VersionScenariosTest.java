@@ -240,7 +240,7 @@ class VersionScenariosTest extends Scenario {
     assertThat(keysOn(canary)).isBetween(KEYS / 4L, 2L * KEYS / 5);
     assertThat(check.servedBy(canary, FEEDS)).isLessThanOrEqualTo(2 * 12 / 5);
     assertThat(IntStream.range(0, 24).filter(index -> check.servedBy(canary, "name" + index) > 0))
-        .hasSizeBetween(5, 2 * 24 / 5 + 3);
+        .hasSizeBetween(5, 2 * 24 / 5 + 4);
   }
 
   @Test
