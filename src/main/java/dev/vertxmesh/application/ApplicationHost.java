@@ -1,6 +1,7 @@
 package dev.vertxmesh.application;
 
 import dev.vertxmesh.model.LogText;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
@@ -47,6 +48,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,6 +70,7 @@ public final class ApplicationHost {
    * @param spawner spawns a resident mesh whose controller runs in this JVM
    * @param forgetter declares an unreachable host dead; false if there is none of that name
    * @param stopper stops the verticles that a mesh has in this JVM, and refuses further ones
+   * @param busy finds, by mesh, the ranks that still work on the same call as at its previous use
    * @param desired reads the desired state from the record of a controller
    * @param seeksCluster whether this JVM is meant to join the active JVMs, and not to stand by
    */
@@ -81,6 +84,7 @@ public final class ApplicationHost {
       Function<SpawnMesh, Future<?>> spawner,
       Function<String, Future<Boolean>> forgetter,
       Function<String, Future<?>> stopper,
+      Supplier<Future<Map<String, Ranks>>> busy,
       Function<ControllerRecord, Desired> desired,
       BooleanSupplier seeksCluster) {}
 
@@ -107,6 +111,7 @@ public final class ApplicationHost {
   /** Created by the first offer of a mesh with keys. */
   private volatile Optional<KeySources> keys = Optional.empty();
 
+  private Map<String, Ranks> busy = Map.of();
   private Runnable closeMeter = () -> {};
   private Duration listingDue;
   private long sequence;
@@ -141,7 +146,7 @@ public final class ApplicationHost {
             ports.registry().membership()::watch);
     this.reviews =
         new PeriodicTask(
-            scheduler, () -> scheduler.coalesced(REVIEW_INTERVAL), (due, now) -> review());
+            scheduler, () -> scheduler.coalesced(REVIEW_INTERVAL), (due, now) -> findBusyRanks());
     this.recheckInterval = settings.get(MeshSettings.REGISTRY_RECONCILE_INTERVAL);
     this.orderedStopTime = settings.get(MeshSettings.ACTOR_STOP_TIMEOUT);
     this.pacer = new Pacer(scheduler);
@@ -272,6 +277,10 @@ public final class ApplicationHost {
     review();
   }
 
+  private void findBusyRanks() {
+    ports.busy().get().onSuccess(found -> busy = found).onComplete(done -> review());
+  }
+
   /** Repeats what has failed, and sometimes reads the registry, whose events may have been lost. */
   private void review() {
     meshes.values().forEach(OfferedMesh::review);
@@ -303,7 +312,8 @@ public final class ApplicationHost {
         mesh.map(one -> one.spec().offerType()).orElse(""),
         mesh.map(one -> one.spec().extent().ranks()).orElse(1),
         accepts ? tenure.map(QuorumFence.Tenure::number).orElse(0L) : 0L,
-        drained);
+        drained,
+        Optional.ofNullable(busy.get(name)));
   }
 
   private Offer offerFor(String name) {

@@ -17,6 +17,7 @@ import dev.vertxmesh.proc.OfferedVerticle;
 import dev.vertxmesh.proc.OfferedVerticles;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.proc.ProcHealth;
+import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.ActionConsumer;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.EventBusClient;
@@ -81,6 +82,9 @@ final class VotingHost {
   private ApplicationHost host;
   private ShutdownHook hook;
   private volatile boolean leaving;
+
+  /** The undeployment of the entities that the shutdown has abandoned. */
+  private volatile Future<?> abandoned = Future.succeededFuture();
 
   VotingHost(
       Context context,
@@ -201,6 +205,7 @@ final class VotingHost {
                 spec -> MeshSpawnService.spawn(vertx, spec, settings, Optional.empty()),
                 quorum::forget,
                 this::stopHere,
+                () -> onContext(agent::busyRanks),
                 SavedMesh::desiredOf,
                 () -> registry.isShared() && JoinStatus.of(vertx).mayMissCluster()),
             record,
@@ -302,6 +307,7 @@ final class VotingHost {
   }
 
   Future<Void> withdraw(String mesh, Withdrawal kind) {
+    offers.onWithdrawing(mesh);
     return onContext(() -> host.withdraw(mesh, kind, budget.withdrawal()))
         .andThen(done -> offers.remove(mesh))
         .mapEmpty();
@@ -350,12 +356,23 @@ final class VotingHost {
             .andThen(
                 migrated ->
                     agent.limitStop(budget.lastStop(), Duration.ofNanos(end - System.nanoTime())))
-            .transform(migrated -> Deployments.undeploy(agentContext))
+            .transform(migrated -> stopAgent())
             .transform(stopped -> agent.health())
             .compose(this::resign);
     return Deadlines.within(vertx, budget.leaving(), "leaving the cluster", left)
         .onFailure(failure -> LOG.warn("host {}: {}", record.name(), failure.getMessage()))
+        .eventually(
+            // A closing Vert.x logs an error for each verticle that is being undeployed already.
+            () -> Deadlines.within(vertx, budget.lastStop().dividedBy(2), "undeploying", abandoned))
         .andThen(done -> hook.close());
+  }
+
+  /** The entities are abandoned just before their shards would be, to count them all together. */
+  private Future<?> stopAgent() {
+    Future<?> stopped = Deployments.undeploy(agentContext);
+    Deadlines.within(vertx, Deadlines.forNextLevel(budget.lastStop()), "the last stop", stopped)
+        .onFailure(late -> abandoned = EntityHosts.of(vertx).abandonAll());
+    return stopped;
   }
 
   /**

@@ -452,7 +452,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  void stop(StopRanks request) {
+  void stop(StopRanks request, Stop stop) {
     if (request.moving().isPresent()) {
       for (SpawnedActors spawn : matchingSpawns(request)) {
         Ranks live = spawn.live(request.ranks());
@@ -464,10 +464,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
         }
       }
     }
-    stop(
-        matchingSpawns(request),
-        request.ranks(),
-        Stop.graceful(Stop.requested(request.reason()), request.deadline()));
+    stop(matchingSpawns(request), request.ranks(), stop);
   }
 
   /** See {@link WaitingRooms#finishMoves}. */
@@ -540,6 +537,11 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     answering.add(spawnOf(rank));
     onAnswer();
     return listener.router().drainingInbox(mesh, this, rank);
+  }
+
+  @Override
+  public Ranks withAsksFrom(SpawnedActors spawn, Ranks ranks, long nanos) {
+    return listener.router().withAsksFrom(ranks, rank -> spawn.gate(rank).lifecycle(), nanos);
   }
 
   @Override

@@ -459,7 +459,18 @@ final class ActorHost implements ActorGroup.Listener {
   // Stopping
 
   void stop(StopRanks command) {
-    acceptStop(command).ifPresent(group -> group.stop(command));
+    acceptStop(command).ifPresent(group -> group.stop(command, stopFor(command)));
+  }
+
+  /** The end of a shutdown cuts the paced stops short with one of its own. */
+  private Stop stopFor(StopRanks command) {
+    Cause cause = Stop.requested(command.reason());
+    if (command.moving().orElse(false)) {
+      return Stop.paced(cause, command.deadline());
+    }
+    return offers.filter(own -> own.isGivingUp(command.mesh())).isPresent()
+        ? Stop.paced(cause, agent.settings().get(MeshSettings.ACTOR_STOP_TIMEOUT))
+        : Stop.graceful(cause, command.deadline());
   }
 
   /** Abandons the ranks immediately, ignoring the deadline. */

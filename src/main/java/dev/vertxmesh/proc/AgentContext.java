@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * @param loops watches the event loops that carry actors
  * @param fatalError completed with a description of the error that has made this JVM unreliable
  * @param lateReleases counts the instances that were released after their stop deadlines
+ * @param lastPacedStop the {@link System#nanoTime} at which a paced stop has last completed
  * @param killProc exits this JVM at once, with a reason; present on a proc with fast failover
  */
 record AgentContext(
@@ -36,4 +37,5 @@ record AgentContext(
     Promise<String> fatalError,
     ControllerCalls controller,
     AtomicLong lateReleases,
+    AtomicLong lastPacedStop,
     Optional<Consumer<String>> killProc) {}

@@ -8,12 +8,14 @@ import dev.vertxmesh.runtime.QuorumFence;
 import dev.vertxmesh.runtime.QuorumFence.Tenure;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** All that an application's proc agent may run. Such an agent loads no class by name. */
 public final class OfferedVerticles {
 
   private final Map<String, OfferedVerticle> offers = new ConcurrentHashMap<>();
+  private final Set<String> withdrawing = ConcurrentHashMap.newKeySet();
   private final Optional<QuorumFence> fence;
   private volatile boolean leaving;
 
@@ -34,6 +36,16 @@ public final class OfferedVerticles {
   /** Drops an offer, so that no further instance starts. Thread-safe. */
   public void remove(String mesh) {
     offers.remove(mesh);
+    withdrawing.remove(mesh);
+  }
+
+  /** Notes that an offer is about to be removed. Thread-safe. */
+  public void onWithdrawing(String mesh) {
+    withdrawing.add(mesh);
+  }
+
+  boolean isGivingUp(String mesh) {
+    return leaving || withdrawing.contains(mesh);
   }
 
   /** Refuses the starts of controllers that do not know yet that this JVM leaves. Thread-safe. */

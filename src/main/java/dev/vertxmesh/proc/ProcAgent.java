@@ -14,6 +14,7 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
+import dev.vertxmesh.proc.delivery.ActorRouter;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.intercept.Caller;
@@ -69,6 +70,7 @@ import dev.vertxmesh.runtime.keys.EntityRelays;
 import dev.vertxmesh.runtime.orphan.OrphanCleaner;
 import dev.vertxmesh.service.serving.Examiner;
 import dev.vertxmesh.service.serving.ThreadDumper;
+import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.MeshSettings.HangAction;
 import dev.vertxmesh.settings.Settings;
@@ -285,6 +287,7 @@ public final class ProcAgent extends AgentVerticle {
                 options.bootstrap().map(ProcBootstrap::controller),
                 LineLimiter.of(vertx)),
             new AtomicLong(),
+            new AtomicLong(System.nanoTime()),
             options
                 .bootstrap()
                 .filter(launch -> launch.fastFailover().orElse(false))
@@ -473,9 +476,14 @@ public final class ProcAgent extends AgentVerticle {
     return Contexts.on(
         context,
         () -> {
-          actors.stop(mesh, Stop.graceful(Stop.requested(reason), deadline));
-          return onWaitStatus(new WaitStatus(mesh, Status.STOPPED, deadline.multipliedBy(2)));
+          actors.stop(mesh, Stop.paced(Stop.requested(reason), deadline));
+          return onWaitStatus(new WaitStatus(mesh, Status.STOPPED, DurationText.MAX_DURATION));
         });
+  }
+
+  /** See {@link ActorRouter#busyRanks}. From any thread. This is not a part of the API. */
+  public Future<Map<String, Ranks>> busyRanks() {
+    return Contexts.on(context, () -> Future.succeededFuture(actors.router().busyRanks()));
   }
 
   /**

@@ -53,6 +53,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private static final Set<String> UNDEPLOYED_ALREADY =
       Set.of("Unknown deployment", "Already undeployed");
 
+  private static final Duration DRAIN_CHECKS = Duration.ofMillis(250);
   private static final StopRequest[] NO_STOPS = {};
 
   private final AgentContext agent;
@@ -84,6 +85,11 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
   /** The stopping ranks that wait for {@link Gate#finishDrain}. */
   private Ranks finishing = Ranks.none();
+
+  /** The ranks whose stop is {@linkplain Stop.Kind#PACED paced}, and the latest such stop. */
+  private Ranks paced = Ranks.none();
+
+  private Stop pacedStop;
 
   /** Whether these actors have started before their controller, which cannot retry that start. */
   private boolean startedAhead;
@@ -121,6 +127,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
 
     /** Called when a draining rank sends itself a message; returns the inbox for that. */
     DrainingInbox onSelfCall(int rank);
+
+    /** Those of {@code ranks} with a begun ask that had arrived by that {@link System#nanoTime}. */
+    Ranks withAsksFrom(SpawnedActors spawn, Ranks ranks, long nanos);
   }
 
   SpawnedActors(
@@ -559,13 +568,59 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     if (stop.forAnswers().toMillis() > 0) {
       drain.begin(moved, stop.forAnswers());
     }
+    if (stop.kind() == Stop.Kind.PACED) {
+      paced = paced.union(moved);
+      pacedStop = stop;
+      onDrained(moved);
+      after(stop.forAnswers(), () -> limitDrain(moved, System.nanoTime()));
+      return;
+    }
     onDrained(moved);
+    if (stop.kind() == Stop.Kind.LAST) {
+      stopWaiting(live.intersect(paced));
+    }
     if (stop.forAnswers().toMillis() < 1) {
       stopWaiting(live);
     } else {
       after(stop.forAnswers(), () -> stopWaiting(live));
     }
     after(stop.deadline(), () -> onStopDeadline(deployed, stop));
+  }
+
+  /**
+   * Ends the drains of a paced stop. It waits for the asks that had arrived by {@code limit}, but
+   * not for later ones, because a chain of calls may have no end.
+   */
+  private void limitDrain(Ranks ranks, long limit) {
+    Ranks working = listener.withAsksFrom(this, ranks, limit).union(withStoppingParts(ranks));
+    stopWaiting(ranks.minus(working));
+    if (!working.isEmpty()) {
+      after(DRAIN_CHECKS, () -> limitDrain(live(working), limit));
+    }
+  }
+
+  /** Times out those of the undeploying {@code ranks} that are stuck after {@code delay}. */
+  private void limitStop(Ranks ranks, Duration delay) {
+    if (live(ranks).isEmpty()) {
+      return;
+    }
+    after(
+        delay,
+        () -> {
+          Duration left =
+              pacedStop.deadline().minusNanos(System.nanoTime() - agent.lastPacedStop().get());
+          if (left.isNegative()) {
+            Ranks working = withStoppingParts(ranks);
+            onStopDeadline(ranks.minus(working), pacedStop);
+            limitStop(working, pacedStop.deadline());
+          } else {
+            limitStop(ranks, left);
+          }
+        });
+  }
+
+  private Ranks withStoppingParts(Ranks ranks) {
+    return Ranks.of(ranks.stream().filter(rank -> gate(rank).hasStoppingParts()).toArray());
   }
 
   /**
@@ -718,7 +773,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
                   MeshEvent.ended(spawn.subject(ranks), Status.TIMEOUT, cause, Instant.now()));
             });
     gates.expire(stoppingRanks);
-    if (stop.isLast()) {
+    if (stop.kind() == Stop.Kind.LAST) {
       gates.abandonCancelledWork();
     }
   }
@@ -726,6 +781,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   private void undeploy(Ranks ranks) {
     if (spawn.hasKeys()) {
       spawn.keys().cancel(ranks);
+    }
+    if (ranks.intersects(paced)) {
+      limitStop(ranks.intersect(paced), pacedStop.deadline());
     }
     endpoints.beforeUndeploy(ranks);
     disconnect(ranks.intersect(gates.unreleased()));
@@ -764,6 +822,9 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     Ranks.Builder undeployed = Ranks.builder();
     for (Batch.Outcome<Void> outcome : outcomes) {
       int rank = outcome.rank();
+      if (paced.contains(rank) && states.status(rank) == Status.STOPPING) {
+        agent.lastPacedStop().set(System.nanoTime());
+      }
       if (outcome.failure() == null) {
         undeployed.add(rank);
       } else {

@@ -15,24 +15,38 @@ import java.util.List;
  * @param forAnswers the part of the deadline available for answering open asks
  * @param forMoves how long the casts and plain messages of moving actors may still wait for
  *     successors
- * @param isLast whether the deadline also ends the wait for work that a termination has cancelled
  */
-record Stop(
-    Cause cause, Duration deadline, Duration forAnswers, Duration forMoves, boolean isLast) {
+record Stop(Cause cause, Duration deadline, Duration forAnswers, Duration forMoves, Kind kind) {
+
+  enum Kind {
+    FIXED,
+    /**
+     * Open asks get their own timeouts, and the deadline is for a stop() that is stuck: it counts
+     * from the call of stop(), and from each other stop that completes, as in the queue of a pool.
+     */
+    PACED,
+    /** The deadline also ends the wait for work that a termination has cancelled. */
+    LAST
+  }
 
   private static final Duration VERTICLE_STOP_TIME = Duration.ofSeconds(5);
 
   static Stop graceful(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), Duration.ZERO, false);
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), Duration.ZERO, Kind.FIXED);
+  }
+
+  /** The stop of an application's verticle that moves, or whose JVM gives it up. */
+  static Stop paced(Cause cause, Duration deadline) {
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), Duration.ZERO, Kind.PACED);
   }
 
   /** The graceful stop of a JVM that has no more time than {@code deadline}. */
   static Stop last(Cause cause, Duration deadline, Duration forMoves) {
-    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), forMoves, true);
+    return new Stop(cause, deadline, Deadlines.forAnswers(deadline), forMoves, Kind.LAST);
   }
 
   static Stop atOnce(Cause cause, Duration deadline) {
-    return new Stop(cause, deadline, Duration.ZERO, Duration.ZERO, false);
+    return new Stop(cause, deadline, Duration.ZERO, Duration.ZERO, Kind.FIXED);
   }
 
   /** Gives requests up to {@code timeout} of a graceful stop, and adds the time for stop(). */
@@ -46,7 +60,7 @@ record Stop(
         Collections.max(List.of(deadline, requests.plus(VERTICLE_STOP_TIME))),
         requests,
         forMoves,
-        isLast);
+        kind);
   }
 
   static Cause requested(String reason) {

@@ -3,6 +3,7 @@ package dev.vertxmesh.protocol;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.NameRules;
+import dev.vertxmesh.model.Ranks;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -37,9 +38,11 @@ public record Offer(
    *     has no quorum or is moving them away. A tenure is an uninterrupted period in which the JVM
    *     has quorum; the first has the number 1.
    * @param drained whether the JVM is only a last resort
+   * @param busy the ranks in the JVM that work on a long call
    */
-  public record Terms(String type, int ranks, long tenure, boolean drained) {
+  public record Terms(String type, int ranks, long tenure, boolean drained, Optional<Ranks> busy) {
     public Terms {
+      busy = Checks.orElse(busy, Optional.empty());
       type = Checks.orElse(type, "");
       if (ranks < 1 || ranks > OfferKind.MAX_RANKS) {
         throw new IllegalArgumentException(

@@ -128,7 +128,7 @@ class HandoverDeadlineTest {
 
   @Test
   void interruptedCallIsLoggedWithTheSetting() {
-    MeshOptions options = new MeshOptions().stopTimeout(Duration.ofSeconds(1));
+    MeshOptions options = new MeshOptions().set("mesh.cleanup-timeout", "2s");
     offer(options, mesh -> mesh.singleton("billing", Slow::new)).ask(0, 60_000L);
     await().until(() -> begun.size() == 1);
 

@@ -153,6 +153,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                 controllers::spawn,
                 quorum::forget,
                 agent::stopMesh,
+                () -> Future.succeededFuture(agent.busyRanks()),
                 SavedMesh::desiredOf,
                 () -> application.isClustered),
             record,
@@ -251,6 +252,7 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
 
   Future<Void> withdraw(String mesh) {
     offers.remove(mesh);
+    agent.withdrawing.add(mesh);
     return jvm.main.call(
         () -> host.withdraw(mesh, Withdrawal.FINAL, settings.get(MeshSettings.CLEANUP_TIMEOUT)));
   }

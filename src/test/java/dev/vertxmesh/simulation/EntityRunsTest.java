@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random calls of {@link Rooms} during graceful changes and faults, by vote and with an arbiter.
- * {@code -Dsimulation.entities=N} sets the number of seeds.
+ * {@code -Dsimulation.entities=N} sets the number of seeds, and {@code -Dsimulation.first} the
+ * first.
  */
 @Tag("computing")
 class EntityRunsTest {
@@ -19,7 +20,8 @@ class EntityRunsTest {
   @Test
   void noIdRunsTwiceNoCallIsLostOrRepeatedAndTokensRise() {
     Set<String> reached = new TreeSet<>();
-    for (long seed = 1; seed <= Long.getLong("simulation.entities", 24); seed++) {
+    long first = Long.getLong("simulation.first", 1);
+    for (long seed = first; seed < first + Long.getLong("simulation.entities", 24); seed++) {
       World world = new World(seed, false);
       SimulationLog log = new SimulationLog(world.history);
       log.open();
@@ -36,7 +38,8 @@ class EntityRunsTest {
 
     assertThat(reached)
         .contains("ANSWERED", "STOPPED", "EVICTED", "MOVED", "RENEWED", "OVERDUE", "ABANDONED")
-        .contains("NO_ROOM", "FAILED", "START_FAILED", "SHARD_STOPPED", "HANDED_OVER");
+        .contains("NO_ROOM", "FAILED", "START_FAILED", "SHARD_STOPPED", "HANDED_OVER")
+        .contains("SLOW_STOP", "SLOW_STOP_IN_A_MOVE", "LONG_CALL_IN_A_MOVE");
   }
 
   private static Set<String> run(World world, long seed) {

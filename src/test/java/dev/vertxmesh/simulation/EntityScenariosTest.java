@@ -37,6 +37,8 @@ class EntityScenariosTest extends Scenario {
     application.workloads.add(rooms);
     application.start(3);
     application.check.awaitConvergence();
+    // The shard must not be rebalanced meanwhile.
+    world.run(Duration.ofMinutes(1));
 
     OfferedActor shard = rooms.restartOneId(3_000);
     assertThat(shard.isServing()).isTrue();

@@ -46,6 +46,7 @@ import java.util.stream.Stream;
 final class FakeOfferAgent {
 
   final Set<String> offered = new HashSet<>();
+  final Set<String> withdrawing = new HashSet<>();
   final Set<String> withdrawn = new HashSet<>();
   final Map<String, KeySource> keys = new HashMap<>();
   final Endpoint endpoint;
@@ -284,7 +285,18 @@ final class FakeOfferAgent {
                             .onComplete(stopped -> vacate.run())));
   }
 
+  Map<String, Ranks> busyRanks() {
+    Map<String, Ranks> busy = new HashMap<>();
+    for (Group group : groups.values()) {
+      group.actors.values().stream()
+          .filter(actor -> actor.isLive() && actor.parts.keepItsOldestAsk())
+          .forEach(actor -> busy.merge(group.mesh, Ranks.of(actor.rank), Ranks::union));
+    }
+    return busy;
+  }
+
   Future<?> stopMesh(String mesh) {
+    withdrawing.remove(mesh);
     withdrawn.add(mesh);
     Cause cause = Cause.of(DetectedBy.REQUEST, "its JVM no longer offers it");
     return find(mesh).<Future<?>>map(group -> group.stop(cause)).orElseGet(Future::succeededFuture);
@@ -300,8 +312,17 @@ final class FakeOfferAgent {
     find(stop.mesh()).stream()
         .flatMap(group -> group.actors(stop.ranks()::contains))
         .filter(actor -> stop.covers(actor.spawn.epoch(), actor.spawn.incarnation()))
-        .forEach(actor -> actor.stop(ActorStop.graceful(stop.reason(), stop.deadline())));
+        .forEach(actor -> actor.stop(stopFor(stop)));
     return Future.succeededFuture();
+  }
+
+  private ActorStop stopFor(StopRanks stop) {
+    if (stop.moving().orElse(false)) {
+      return ActorStop.graceful(stop.reason(), stop.deadline()).asPaced();
+    }
+    return owner.isUp() && !withdrawing.contains(stop.mesh())
+        ? ActorStop.graceful(stop.reason(), stop.deadline())
+        : ActorStop.graceful(stop.reason(), FakeActor.STOP_TIMEOUT).asPaced();
   }
 
   private Future<CastPage> onFetch(FetchCasts request) {

@@ -23,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -43,6 +44,11 @@ final class OfferedActor {
   /** What its stop() does, if it has one. */
   Optional<Supplier<Future<?>>> stopMethod = Optional.empty();
 
+  Parts parts = new Parts() {};
+
+  /** Whether a deadline that no work extends applies to its stop. */
+  boolean hasFixedDeadline;
+
   final Optional<QuorumFence.Tenure> tenure;
   private final Lifecycle<Cast> lifecycle;
   private final Queue<Cast> inbox = new ArrayDeque<>();
@@ -54,8 +60,30 @@ final class OfferedActor {
   private final Promise<Void> released = Promise.promise();
   private Status status = Status.INITIALIZING;
   private Optional<Cause> stopCause = Optional.empty();
+  private boolean undeploying;
   private long busyUntil;
   private long fencedAt = Long.MAX_VALUE;
+
+  /** The entities of a shard, and their asks. */
+  interface Parts {
+    /** Completes once they have answered and stopped. */
+    default Future<?> drain() {
+      return Future.succeededFuture();
+    }
+
+    default boolean areStopping() {
+      return false;
+    }
+
+    /** Whether an ask that had arrived by then is open. */
+    default boolean haveAskFrom(long millis) {
+      return false;
+    }
+
+    default boolean keepItsOldestAsk() {
+      return false;
+    }
+  }
 
   OfferedActor(
       ApplicationJvm owner,
@@ -195,32 +223,72 @@ final class OfferedActor {
 
   void fail(Cause cause) {
     if (isLive()) {
+      hasFixedDeadline = true;
       end(Status.FAILED, cause);
       undeploy(owner.settings.get(MeshSettings.ACTOR_STOP_TIMEOUT));
     }
   }
 
   void stop(ActorStop stop) {
-    if (!status.isTerminating()) {
+    if (!isLive() || (stopCause.isPresent() && stop.paced())) {
+      return;
+    }
+    if (stopCause.isEmpty()) {
       stopCause = Optional.of(stop.cause());
       move(Status.STOPPING);
-      owner.jvm.after(stop.deadline(), () -> end(Status.TIMEOUT, stop.cause()));
-      if (inbox.isEmpty()) {
-        undeploy(stop.deadline());
-      } else {
-        owner
-            .jvm
-            .within(stop.forAnswers(), "its inbox", drained.future())
-            .onComplete(done -> undeploy(stop.deadline()));
-      }
     }
+    if (!stop.paced()) {
+      hasFixedDeadline = true;
+      owner.jvm.after(stop.deadline(), () -> end(Status.TIMEOUT, stop.cause()));
+    }
+    Future<?> idle =
+        Future.join(inbox.isEmpty() ? Future.succeededFuture() : drained.future(), parts.drain());
+    long limit = timeline.now() + stop.forAnswers().toMillis();
+    await(
+        idle,
+        stop.forAnswers(),
+        () -> stop.paced() && (parts.haveAskFrom(limit) || parts.areStopping()),
+        () -> undeploy(stop.deadline()));
+  }
+
+  /** Waits for that long, and then for as long as the wait is {@code extended}. */
+  private void await(Future<?> work, Duration time, BooleanSupplier extended, Runnable then) {
+    if (work.isComplete()) {
+      then.run();
+      return;
+    }
+    owner
+        .jvm
+        .within(time, "its work", work)
+        .onComplete(
+            done -> {
+              if (!work.isComplete() && isLive() && extended.getAsBoolean()) {
+                await(work, Duration.ofMillis(250), extended, then);
+              } else {
+                then.run();
+              }
+            });
   }
 
   private void undeploy(Duration deadline) {
+    if (undeploying) {
+      return;
+    }
+    undeploying = true;
     lifecycle.closeInbox();
-    stopMethod.ifPresentOrElse(
-        stop -> owner.jvm.within(deadline, "stop()", stop.get()).onComplete(stopped -> release()),
-        this::release);
+    Future<?> stopped = stopMethod.<Future<?>>map(Supplier::get).orElse(Future.succeededFuture());
+    await(
+        stopped,
+        deadline,
+        () -> !hasFixedDeadline && parts.areStopping(),
+        () -> {
+          // An occupied thread misses the deadline too.
+          Duration left = stopped.isComplete() ? deadline : Duration.ZERO;
+          if (!hasFixedDeadline) {
+            owner.jvm.after(left, () -> end(Status.TIMEOUT, stopCause.orElseThrow()));
+          }
+          release();
+        });
   }
 
   private void release() {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * Entities on the shipped {@link EntityStates}, whose shards the shipped controller places. Random
  * calls race against idle stops, failures, evictions and moves. Applies checks 1 and 2 to each id,
- * and check 20.
+ * and check 20. Some calls are long, and the planned stops of a JVM queue at one connection.
  */
 final class Rooms implements Workload {
 
@@ -37,6 +38,8 @@ final class Rooms implements Workload {
   private static final int AT_MOST = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration TICK = Duration.ofMillis(100);
+  private static final Duration LONG_CALL = Duration.ofSeconds(12);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
   private static final Cause THROWN = Cause.of(DetectedBy.ESCAPE, "it has thrown");
 
   /** What the run has reached. */
@@ -47,6 +50,13 @@ final class Rooms implements Workload {
   private final Dice dice;
   private final EntityStates.Limits limits;
   private final Map<ApplicationJvm, EntityStates<Call>> hosts = new LinkedHashMap<>();
+
+  /** The end of the latest stop that is queued at the connection of each JVM. */
+  private final Map<ApplicationJvm, Future<?>> connections = new HashMap<>();
+
+  /** When each JVM has last continued after a freeze. */
+  private final Map<ApplicationJvm, Long> thawedAt = new HashMap<>();
+
   private final Map<OfferedActor, Shard> shards = new LinkedHashMap<>();
   private final Map<String, List<Room>> instances = new HashMap<>();
   private final Map<String, Room> latest = new HashMap<>();
@@ -56,6 +66,7 @@ final class Rooms implements Workload {
 
   private enum Effect {
     ANSWERS,
+    ANSWERS_LATE,
     THROWS,
     HANGS,
     UNDEPLOYS
@@ -69,6 +80,7 @@ final class Rooms implements Workload {
     private final boolean cast;
     private Shard shard;
     private long arrival;
+    private long arrivedAt;
     private boolean taken;
 
     Call(String id, Effect effect, boolean cast) {
@@ -109,7 +121,7 @@ final class Rooms implements Workload {
     this.dice = dice;
     this.limits =
         new EntityStates.Limits(
-            dice.between(50, 2_000), AT_MOST, dice.chance(0.3), TIMEOUT, Duration.ofSeconds(1));
+            dice.between(50, 2_000), AT_MOST, dice.chance(0.3), TIMEOUT, STOP_TIMEOUT);
     callLater();
   }
 
@@ -132,7 +144,15 @@ final class Rooms implements Workload {
 
   private void tick(ApplicationJvm jvm, EntityStates<Call> states) {
     states.onTick(now());
-    jvm.jvm.after(TICK, () -> tick(jvm, states));
+    long latest = now() + TICK.multipliedBy(2).toNanos();
+    jvm.jvm.after(
+        TICK,
+        () -> {
+          if (now() > latest) {
+            thawedAt.put(jvm, now());
+          }
+          tick(jvm, states);
+        });
   }
 
   @Override
@@ -163,6 +183,9 @@ final class Rooms implements Workload {
   private Effect randomEffect() {
     if (dice.chance(0.002)) {
       return Effect.HANGS;
+    }
+    if (dice.chance(0.004)) {
+      return Effect.ANSWERS_LATE;
     }
     return dice.chance(0.1) ? dice.pick(List.of(Effect.THROWS, Effect.UNDEPLOYS)) : Effect.ANSWERS;
   }
@@ -233,27 +256,64 @@ final class Rooms implements Workload {
   }
 
   /** Stands in for {@code ShardVerticle}. */
-  private final class Shard implements EntityStates.Effects<Call> {
+  private final class Shard implements EntityStates.Effects<Call>, OfferedActor.Parts {
     private final OfferedActor actor;
     private final EntityStates<Call> states;
     private final EntityStates.Shard<Call> rules;
     private final Promise<Void> empty = Promise.promise();
     private final Map<String, Long> lastTaken = new HashMap<>();
     private final Set<Call> kept = new LinkedHashSet<>();
+    private final Set<Call> asks = new LinkedHashSet<>();
+    private final Promise<Void> vacated = Promise.promise();
+    private Optional<Call> oldestAsk = Optional.empty();
     private long arrivals;
 
     Shard(OfferedActor actor) {
       this.actor = actor;
       this.states = hosts.get(actor.owner);
       this.rules = new EntityStates.Shard<>(actor.spawn.fencingToken(), this);
+      actor.parts = this;
       actor.stopMethod =
           Optional.of(
               () -> {
-                // The drain waits for some of the open asks, and for some of the stops.
-                after(dice.between(0, 300), () -> states.vacate(rules, now(), () -> {}));
-                after(dice.between(0, 300), () -> states.close(rules, now()));
+                after(dice.between(0, 5), () -> states.close(rules, now()));
                 return empty.future();
               });
+    }
+
+    @Override
+    public Future<?> drain() {
+      after(
+          dice.between(0, 5),
+          () -> states.vacate(rules, now(), () -> after(Duration.ZERO, vacated::tryComplete)));
+      return vacated.future();
+    }
+
+    @Override
+    public boolean areStopping() {
+      return states.isStopping(rules);
+    }
+
+    private Optional<Call> oldestAsk() {
+      asks.removeIf(
+          ask ->
+              ask.shard != this
+                  || ask.isConfirmed()
+                  || !unanswered.contains(ask)
+                  || now() >= ask.deadline);
+      return asks.stream().findFirst();
+    }
+
+    @Override
+    public boolean haveAskFrom(long millis) {
+      return oldestAsk().filter(ask -> ask.arrivedAt <= millis).isPresent();
+    }
+
+    @Override
+    public boolean keepItsOldestAsk() {
+      Optional<Call> before = oldestAsk;
+      oldestAsk = oldestAsk();
+      return oldestAsk.isPresent() && oldestAsk.equals(before);
     }
 
     void after(Duration delay, Runnable task) {
@@ -262,6 +322,8 @@ final class Rooms implements Workload {
 
     void receive(Call call) {
       call.arrival = ++arrivals;
+      call.arrivedAt = world.timeline.now();
+      asks.add(call);
       if (call.isConfirmed()) {
         kept.add(call);
       }
@@ -306,6 +368,10 @@ final class Rooms implements Workload {
       boolean begun = reason == Refusal.FAILED || reason == Refusal.INTERRUPTED;
       require(begun == call.taken, "a refusal is wrong about the begin of its call", call);
       require(begun || !call.isConfirmed(), "a confirmed cast is dropped", call);
+      require(
+          reason != Refusal.INTERRUPTED || actor.hasFixedDeadline || now() >= call.deadline,
+          "a move interrupts a call",
+          call);
       if (reason == Refusal.SHARD_STOPPED) {
         unanswered.add(call);
         call.shard = null;
@@ -332,7 +398,7 @@ final class Rooms implements Workload {
     }
 
     @Override
-    public void onEmpty(int unstopped) {
+    public void onEmpty() {
       require(empty.tryComplete(), "a shard is empty twice", actor);
     }
   }
@@ -347,6 +413,9 @@ final class Rooms implements Workload {
     private boolean terminated;
     private boolean stopping;
     private boolean stopped;
+
+    /** When a planned stop that does not hang has begun. */
+    private Optional<Long> savingSince = Optional.empty();
 
     Room(Shard shard, Entity<Call> entity, long token) {
       this.shard = shard;
@@ -423,6 +492,8 @@ final class Rooms implements Workload {
       open++;
       if (call.effect == Effect.THROWS) {
         states.onFailed(entity, this, THROWN, now());
+      } else if (call.effect == Effect.ANSWERS_LATE) {
+        shard.after(LONG_CALL, () -> answer(call));
       } else if (call.effect != Effect.HANGS) {
         shard.after(dice.between(0, dice.pick(List.of(1, 20, 200))), () -> answer(call));
       }
@@ -430,7 +501,8 @@ final class Rooms implements Workload {
 
     private void answer(Call call) {
       if (unanswered.remove(call)) {
-        reached.add("ANSWERED");
+        boolean late = call.effect == Effect.ANSWERS_LATE && shard.actor.wasMoved();
+        reached.add(late ? "LONG_CALL_IN_A_MOVE" : "ANSWERED");
       }
       open--;
       if (call.effect == Effect.UNDEPLOYS && open == 0 && admitsWork() && !stopping) {
@@ -444,7 +516,32 @@ final class Rooms implements Workload {
     public void stop() {
       require(open == 0 || !shard.actor.isServing(), "an entity stops during a call", this);
       reached.add(states.counts().active() == AT_MOST ? "EVICTED" : "STOPPED");
-      undeploy();
+      if (stopping || terminated || open > 0 || dice.chance(0.01)) {
+        undeploy();
+        return;
+      }
+      stopping = true;
+      savingSince = Optional.of(now());
+      shard.after(dice.between(0, 5), this::save);
+    }
+
+    /** Each stop alone is within the stop timeout. */
+    private void save() {
+      states.onUndeploying(entity, this, now());
+      Duration time = dice.between(0, dice.pick(List.of(1, 1, 100, 900)));
+      Promise<Void> saved = Promise.promise();
+      Future<?> earlier = connections.put(shard.actor.owner, saved.future());
+      Objects.requireNonNullElse(earlier, Future.succeededFuture())
+          .onComplete(free -> shard.after(stopped ? Duration.ZERO : time, saved::complete));
+      saved
+          .future()
+          .onComplete(
+              done -> {
+                if (now() - savingSince.orElseThrow() > STOP_TIMEOUT.toNanos()) {
+                  reached.add(shard.actor.wasMoved() ? "SLOW_STOP_IN_A_MOVE" : "SLOW_STOP");
+                }
+                release();
+              });
     }
 
     @Override
@@ -472,6 +569,11 @@ final class Rooms implements Workload {
     @Override
     public void abandon() {
       reached.add("ABANDONED");
+      long thawed = thawedAt.getOrDefault(shard.actor.owner, -1L);
+      require(
+          shard.actor.hasFixedDeadline || savingSince.filter(since -> since > thawed).isEmpty(),
+          "an idle stop, an eviction or a move abandons a stop that does not hang",
+          this);
       terminated = true;
       shard.after(Duration.ZERO, this::release);
     }

@@ -139,7 +139,7 @@ public final class KeyedRanks implements KeyRounds.Listener {
         offered.turn(),
         lacking,
         !balanced.equals(sharing()),
-        offered.stopDeadline());
+        offered.moves());
   }
 
   /** The JVMs that should have equal shares. One that is excluded gets its share afterwards. */

@@ -62,17 +62,22 @@ abstract class AgentSteps implements MemberSteps {
   final Future<List<Report>> sendStop(Placed placed, Action action) {
     Instance instance = placed.instance();
     Stop stop = instance.stop().orElseThrow();
+    Optional<Boolean> moving = moving(placed, stop);
+    Duration whole = Duration.ofMillis(stop.deadline());
+    // Only its JVM limits the stop of a rank that moves between those of an application.
     Duration deadline =
-        stop.kill() ? Duration.ZERO : Deadlines.forNextLevel(Duration.ofMillis(stop.deadline()));
+        scope.kind() == Policy.Kind.ACTORS && moving.orElse(false)
+            ? whole
+            : Deadlines.forNextLevel(whole);
     StopRanks request =
         new StopRanks(
             scope.mesh(),
             scope.epoch(),
             placed.ranks(),
             stop.reason(),
-            deadline,
+            stop.kill() ? Duration.ZERO : deadline,
             Optional.of(instance.incarnation()),
-            moving(placed, stop));
+            moving);
     return scope
         .client()
         .tell(scope.addressOf(instance.member()), action, request, ATTEMPT)

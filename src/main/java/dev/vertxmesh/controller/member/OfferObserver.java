@@ -83,7 +83,7 @@ final class OfferObserver implements MemberObserver {
     this.offers = new Offers(mesh, loop::run);
     this.replaced = new ReplacedMesh(mesh, offers, this::onSurveyed);
     this.placement = new SharedPlacement(scope, loop);
-    this.shares = new Shares(mesh, () -> hosts().all());
+    this.shares = new Shares(mesh, this::hosts);
     this.keys =
         scope.spec().isKeyed()
             ? Optional.of(
@@ -139,7 +139,7 @@ final class OfferObserver implements MemberObserver {
 
   @Override
   public Hosts hosts() {
-    Hosts offered = offers.hosts(placement.hasTurn()).withStopDeadline(placement.stopDeadline());
+    Hosts offered = offers.hosts(placement.hasTurn()).with(placement.moves(offers.busy()));
     return keys.isPresent() ? keys.get().restrict(offered) : offered;
   }
 
@@ -203,7 +203,7 @@ final class OfferObserver implements MemberObserver {
 
   @Override
   public void onPlan(Plan plan) {
-    placement.onPlan(plan);
+    placement.onPlan(plan, offers.busy());
     shares.onPlan();
     if (plan.durable() || plan.isWaiting() || mesh.noQuorum().isPresent()) {
       resumeSurveys();
@@ -220,7 +220,9 @@ final class OfferObserver implements MemberObserver {
 
   private void resize(int count) {
     if (count == 0) {
-      lifecycle.stop("its last JVM is shutting down, or has withdrawn it", mesh.stopDeadline());
+      lifecycle.stop(
+          "its last JVM is shutting down, or has withdrawn it",
+          Deadlines.ofShutdown(scope.settings(), 30));
     } else if (keys.isEmpty()
         && count != mesh.desired().shape().size()
         && !mesh.desired().isStopped()

@@ -3,6 +3,7 @@ package dev.vertxmesh.controller.member;
 import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.MeshView;
 import dev.vertxmesh.controller.port.RankCensus;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.reconciler.Member;
 import dev.vertxmesh.model.reconciler.Observed.Host;
 import dev.vertxmesh.model.reconciler.Observed.Hosts;
@@ -117,6 +118,13 @@ final class Offers {
         surveyed,
         Map.of(),
         turn && voters.stream().noneMatch(this::mayBeLeaving));
+  }
+
+  /** The ranks that work on a long call. */
+  Ranks busy() {
+    return offered(quorum.voters())
+        .flatMap(one -> one.offer().terms().busy().stream())
+        .reduce(Ranks.none(), Ranks::union);
   }
 
   /** A leaving JVM first accepts no ranks, and then answers no queries. */

@@ -4,10 +4,13 @@ import dev.vertxmesh.controller.port.ControllerContext;
 import dev.vertxmesh.controller.port.PlanLoop;
 import dev.vertxmesh.controller.port.RankCensus;
 import dev.vertxmesh.model.JobStatus;
+import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.RunReport.Outcome;
 import dev.vertxmesh.model.reconciler.Assignments;
 import dev.vertxmesh.model.reconciler.Assignments.Exclusion;
+import dev.vertxmesh.model.reconciler.BatchSize;
 import dev.vertxmesh.model.reconciler.Group;
+import dev.vertxmesh.model.reconciler.Observed.Moves;
 import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.protocol.Action;
@@ -42,6 +45,7 @@ final class SharedPlacement {
   private final ControllerContext scope;
   private final PlanLoop loop;
   private final RankCensus census;
+  private final BatchSize batch;
   private long timer = Scheduler.NO_TIMER;
   private boolean turn;
   private boolean asking;
@@ -51,19 +55,21 @@ final class SharedPlacement {
     this.scope = scope;
     this.loop = loop;
     this.census = scope.node().census();
+    this.batch = new BatchSize(scope.spec().isOnDemand());
   }
 
   boolean hasTurn() {
     return turn;
   }
 
-  /** How long a rank may take to stop in its turn, in milliseconds; 0 for the mesh's deadline. */
-  long stopDeadline() {
-    return isJob ? JOB_STOP_DEADLINE.toMillis() : 0;
+  Moves moves(Ranks busy) {
+    return new Moves(
+        batch.next(scope.now().toMillis()), busy, isJob ? JOB_STOP_DEADLINE.toMillis() : 0);
   }
 
-  void onPlan(Plan plan) {
+  void onPlan(Plan plan, Ranks busy) {
     turn = false;
+    batch.onPlan(plan.assignments().slots(), busy, scope.now().toMillis());
     report(plan.assignments());
     scope.node().quorum().onFailing(scope.mesh(), keepsFailing(plan.assignments()));
     if (!plan.needsHosts()) {

@@ -8,6 +8,7 @@ import dev.vertxmesh.model.reconciler.Change.Reason;
 import dev.vertxmesh.model.reconciler.Group;
 import dev.vertxmesh.model.reconciler.Mixture;
 import dev.vertxmesh.model.reconciler.Observed.Host;
+import dev.vertxmesh.model.reconciler.Observed.Hosts;
 import dev.vertxmesh.model.reconciler.SlotState;
 import dev.vertxmesh.protocol.Share;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class Shares {
   private static final long BLAME = 120_000;
 
   private final MeshView mesh;
-  private final Supplier<List<Host>> hosts;
+  private final Supplier<Hosts> hosts;
 
   /** The ranks that have failed in a JVM, and may run well in others, by node. */
   private final Map<String, Ranks> failed = new HashMap<>();
@@ -51,7 +52,7 @@ final class Shares {
   /** The ranks whose failures say nothing about a JVM, until they run well again. */
   private Ranks broken = Ranks.none();
 
-  Shares(MeshView mesh, Supplier<List<Host>> hosts) {
+  Shares(MeshView mesh, Supplier<Hosts> hosts) {
     this.mesh = mesh;
     this.hosts = hosts;
   }
@@ -90,7 +91,7 @@ final class Shares {
 
   /** The ranks that fail in every JVM, or again and again in one that runs other ranks. */
   private Ranks failingAnywhere() {
-    if (hosts.get().stream().allMatch(host -> blame(host.member().node()).isPresent())) {
+    if (hosts.get().all().stream().allMatch(host -> blame(host.member().node()).isPresent())) {
       return unproven(mesh.assignments().ranks());
     }
     Ranks repeated = Ranks.none();
@@ -115,7 +116,7 @@ final class Shares {
     }
     Optional<String> cause = blame(node);
     if (cause.isEmpty()) {
-      return hosts.get().stream()
+      return hosts.get().all().stream()
               .anyMatch(host -> host.member().node().equals(node) && hasStarted(host))
           ? Share.STARTED
           : Share.PENDING;
@@ -135,7 +136,7 @@ final class Shares {
     boolean isComplete =
         host.accepting()
             && !isOwedRanks(host, own)
-            && !mesh.slots().anyMatch(slot -> mayArrive(slot, node));
+            && hosts.get().moves().busy().containsAll(mesh.ranks(slot -> mayArrive(slot, node)));
     if (own == 0) {
       return isComplete;
     }
@@ -157,15 +158,18 @@ final class Shares {
   }
 
   private boolean isOwedRanks(Host host, int own) {
-    List<Host> jvms = hosts.get();
+    List<Host> jvms = hosts.get().all();
+    Ranks busy = hosts.get().moves().busy();
     Optional<Mixture> mixture =
         Mixture.of(jvms, mesh.desired().wanted().size()).filter(one -> mesh.now() < one.until());
     Predicate<Host> owes =
         other -> {
-          int steady = ranksOn(other.member().node(), SlotState::isSteady).size();
-          return mixture.isEmpty()
-              ? steady > own + 1
-              : own < mixture.get().firstShare() && mixture.get().canSpare(other, steady);
+          Ranks steady = ranksOn(other.member().node(), SlotState::isSteady);
+          return !busy.containsAll(steady)
+              && (mixture.isEmpty()
+                  ? steady.size() > own + 1
+                  : own < mixture.get().firstShare()
+                      && mixture.get().canSpare(other, steady.size()));
         };
     return mesh.policy().rebalances() && !host.drained() && jvms.stream().anyMatch(owes);
   }

@@ -119,7 +119,6 @@ public record Observed(
    * @param turn whether a directly placed rank may now leave a JVM that other meshes crowd
    * @param lacking the ranks whose keys a JVM has not read, by its node
    * @param rebalancing false while uneven shares are only the result of removed keys
-   * @param stopDeadline how long a rank may take to stop for rebalancing; 0 for the mesh's deadline
    */
   public record Hosts(
       List<Host> all,
@@ -128,14 +127,14 @@ public record Observed(
       boolean turn,
       Map<String, Ranks> lacking,
       boolean rebalancing,
-      long stopDeadline) {
+      Moves moves) {
 
     public static final Hosts UNKNOWN = new Hosts(List.of(), false);
 
     /** Hosts for a mesh without keys. */
     public Hosts(
         List<Host> all, boolean fresh, Map<Integer, Requirement> requirements, boolean turn) {
-      this(all, fresh, requirements, turn, Map.of(), true, 0);
+      this(all, fresh, requirements, turn, Map.of(), true, Moves.ANY);
     }
 
     /** Hosts for procs. */
@@ -148,8 +147,8 @@ public record Observed(
       this(all, fresh, Map.of());
     }
 
-    public Hosts withStopDeadline(long millis) {
-      return new Hosts(all, fresh, requirements, turn, lacking, rebalancing, millis);
+    public Hosts with(Moves next) {
+      return new Hosts(all, fresh, requirements, turn, lacking, rebalancing, next);
     }
 
     /** Returns the requirement of the version that the host is not known to meet, if any. */
@@ -214,6 +213,17 @@ public record Observed(
         Optional<Long> readySince) {
       this(member, load, capacity, accepting, drained, equipped, readySince, Long.MAX_VALUE);
     }
+  }
+
+  /**
+   * The limits of a rebalancing.
+   *
+   * @param batch how many ranks may begin to move together
+   * @param busy the ranks that work on a long call, and are passed over
+   * @param stopDeadline how long a rank may take to stop; 0 for the mesh's deadline
+   */
+  public record Moves(int batch, Ranks busy, long stopDeadline) {
+    public static final Moves ANY = new Moves(Integer.MAX_VALUE, Ranks.none(), 0);
   }
 
   /** The request of a host to move its procs to other hosts before a deadline. */

@@ -427,7 +427,7 @@ public final class Reconciler {
           placement.misplaced(),
           Reason.REBALANCE,
           "rebalancing",
-          draft.observed.hosts().stopDeadline());
+          draft.observed.hosts().moves().stopDeadline());
     }
   }
 

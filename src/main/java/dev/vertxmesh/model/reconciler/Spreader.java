@@ -7,6 +7,7 @@ import dev.vertxmesh.model.reconciler.Assignments.Exclusion;
 import dev.vertxmesh.model.reconciler.Change.Reason;
 import dev.vertxmesh.model.reconciler.Observed.Drain;
 import dev.vertxmesh.model.reconciler.Observed.Host;
+import dev.vertxmesh.model.reconciler.Observed.Moves;
 import dev.vertxmesh.model.reconciler.Plan.Obstacle;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -34,8 +35,11 @@ import java.util.stream.Stream;
  */
 final class Spreader implements Placement {
 
-  /** A batch is one in this many ranks of the mesh, rounded up. */
+  /** A batch is at most one in this many ranks of the mesh, rounded up. */
   private static final int BATCHES = 8;
+
+  /** How long a drain waits for a batch whose ranks are finishing their calls or their stops. */
+  private static final long SLOW_STOP = 2_000;
 
   /** How long a JVM must have offered the mesh before serving ranks are rebalanced to it. */
   private static final long SETTLE_TIME = 3_000;
@@ -279,7 +283,7 @@ final class Spreader implements Placement {
 
   /**
    * The next ranks to leave JVMs that are drained. If their batches would miss the deadline of a
-   * drain, all its remaining ranks leave together.
+   * drain, or are slow to stop, all its remaining ranks leave together.
    */
   @Override
   public Ranks displaced() {
@@ -302,9 +306,20 @@ final class Spreader implements Placement {
     Ranks moving = draft.ranks(SlotState::isMoving);
     Ranks next = first(2 * moving.size() <= batch() ? batch() - moving.size() : 0, displaced);
     int behind = displaced.size() - next.size();
+    if (next.isEmpty() && behind > 0 && isSlowToStop(moving)) {
+      return steady(draft::isDraining);
+    }
     return behind == 0
         ? next
         : next.union(urgent(next.isEmpty() ? startingSince(moving) : draft.now, behind));
+  }
+
+  /** The ranks behind these may need as long, and would lose that time by waiting. */
+  private boolean isSlowToStop(Ranks moving) {
+    return draft.slots().of(moving).stream()
+        .map(Assignments.Assignment::slot)
+        .filter(slot -> slot.awaitsStart() && slot.current().isAlive())
+        .anyMatch(slot -> draft.isDue(slot.change().orElseThrow().since() + SLOW_STOP));
   }
 
   /** Since when all moving ranks have been in their start; now, if any of them is not. */
@@ -332,9 +347,12 @@ final class Spreader implements Placement {
   /** The next ranks whose move makes the shares more even. */
   @Override
   public Ranks misplaced() {
+    Moves moves = draft.observed.hosts().moves();
+    Ranks delayed =
+        draft.slots().ranks(moves.busy(), slot -> slot.isMoving() && slot.awaitsStart());
     if (!draft.observed.hosts().rebalancing()
         || !draft.observed.drains().isEmpty()
-        || draft.slots().anyMatch(this::holdsUpRebalancing)) {
+        || !delayed.containsAll(draft.ranks(this::holdsUpRebalancing))) {
       return Ranks.none();
     }
     List<Share> shares = established(shares(candidates(true)));
@@ -348,10 +366,15 @@ final class Spreader implements Placement {
     }
     Comparator<Share> preference = preference(shares);
     Optional<Mixture> mixture = mixture();
+    delayed.stream().forEach(rank -> Collections.min(shares, preference).change++);
+    Map<Share, Integer> busy = new HashMap<>();
+    shares.forEach(share -> busy.put(share, share.kept.intersect(moves.busy()).size()));
     Predicate<Share> gives =
-        share -> mixture.isEmpty() || mixture.get().canSpare(share.host, share.size());
+        share ->
+            share.size() > busy.get(share)
+                && (mixture.isEmpty() || mixture.get().canSpare(share.host, share.size()));
     int owed = mixture.map(Mixture::firstShare).orElse(Integer.MAX_VALUE);
-    for (int count = 0; count < batch(); count++) {
+    for (int count = 0; count < Math.min(batch(), moves.batch()); count++) {
       Share to = Collections.min(shares, preference);
       Share from = shares.stream().filter(gives).max(preference).orElse(to);
       if (to.size() >= owed
@@ -371,6 +394,7 @@ final class Spreader implements Placement {
     Ranks steady =
         draft
             .ranks(SlotState::isSteady)
+            .minus(moves.busy())
             .minus(keys.lackedByAny(shares.stream().map(share -> share.host).toList()));
     return shares.stream()
         .filter(share -> share.change < 0)

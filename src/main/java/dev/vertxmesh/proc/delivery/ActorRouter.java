@@ -1,5 +1,9 @@
 package dev.vertxmesh.proc.delivery;
 
+import static java.util.stream.Collectors.collectingAndThen;
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toList;
+
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.MeshEvent;
@@ -305,11 +309,29 @@ public final class ActorRouter {
 
   /** Those of {@code ranks} whose instances have not answered all asks. */
   public Ranks unanswered(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles) {
-    Ranks.Builder unanswered = Ranks.builder();
-    inboxesOf(ranks, lifecycles)
-        .filter(Inbox::hasOpenAsks)
-        .forEach(inbox -> unanswered.addAll(inbox.rank()));
-    return unanswered.build();
+    return ranksOf(inboxesOf(ranks, lifecycles).filter(Inbox::hasOpenAsks));
+  }
+
+  /** Those of {@code ranks} with a begun ask that had arrived by that {@link System#nanoTime}. */
+  public Ranks withAsksFrom(Ranks ranks, IntFunction<Lifecycle<Envelope>> lifecycles, long nanos) {
+    return ranksOf(inboxesOf(ranks, lifecycles).filter(inbox -> inbox.hasAskFrom(nanos)));
+  }
+
+  /**
+   * The ranks of each mesh whose oldest open ask is the same as at the previous call. One that
+   * works off a long queue is not among them, because a move relieves it.
+   */
+  public Map<String, Ranks> busyRanks() {
+    return inboxes.values().stream()
+        .filter(Inbox::keepsItsOldestAsk)
+        .collect(
+            groupingBy(Inbox::mesh, collectingAndThen(toList(), all -> ranksOf(all.stream()))));
+  }
+
+  private static Ranks ranksOf(Stream<Inbox> inboxes) {
+    Ranks.Builder ranks = Ranks.builder();
+    inboxes.forEach(inbox -> ranks.addAll(inbox.rank()));
+    return ranks.build();
   }
 
   /** The actors that are behind, the longest queues first. */

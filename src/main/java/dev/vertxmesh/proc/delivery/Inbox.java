@@ -129,6 +129,10 @@ final class Inbox implements LocalInbox {
     this.account = shared.budget().messages().newAccount(mesh);
   }
 
+  String mesh() {
+    return mesh;
+  }
+
   Ranks rank() {
     return rank;
   }
@@ -603,6 +607,18 @@ final class Inbox implements LocalInbox {
   boolean hasOpenAsks() {
     synchronized (lifecycle) {
       return asks.size() > 0;
+    }
+  }
+
+  boolean hasAskFrom(long nanos) {
+    synchronized (lifecycle) {
+      return asks.hasOneFrom(nanos);
+    }
+  }
+
+  boolean keepsItsOldestAsk() {
+    synchronized (lifecycle) {
+      return asks.keepsItsOldest();
     }
   }
 

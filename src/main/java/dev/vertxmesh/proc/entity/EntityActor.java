@@ -23,6 +23,7 @@ import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
@@ -71,6 +72,9 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
 
   private volatile boolean hasConsumer;
   private volatile boolean stopRequested;
+
+  /** Whether its stop() has been called, and has not returned. */
+  private volatile boolean inStop;
 
   /** Whether it was terminated during its work, which a thread may then still be running. */
   private volatile boolean interrupted;
@@ -322,8 +326,8 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     fence();
     shard.later(
         () -> {
-          // Its shard counts those whose turn to stop has never come.
-          if (stopRequested || !shard.isReleased()) {
+          // Those that are abandoned with their shard are counted together.
+          if (!shard.isReleased()) {
             String problem =
                 "it was abandoned after %s ms, and its thread or its stop() may still run"
                     .formatted(shard.host().limits().stopTimeout().toMillis());
@@ -333,6 +337,10 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
           requestStop();
           gate().closeServers();
           gate().stopWaiting();
+          if (inStop && context().threadingModel() == ThreadingModel.VIRTUAL_THREAD) {
+            // This interrupts the await() that keeps Vert.x from undeploying it.
+            OwnedContext.of(context()).ifPresent(OwnedContext::close);
+          }
           release(THREAD_CHECK);
         });
   }
@@ -346,13 +354,20 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     }
     gate().contextClosed().onComplete(closed -> shard.later(() -> release(THREAD_CHECK)));
     // The stop() of an abandoned instance would save its state beside its successor.
-    return gate().lifecycle().awaitsStop();
+    inStop = gate().lifecycle().awaitsStop();
+    return inStop;
   }
 
   @Override
   protected Future<?> onStopCalled(Future<?> stopped) {
     served = null;
-    stopped.onFailure(failure -> report(" has failed to stop", DetectedBy.REQUEST, failure));
+    inStop = false;
+    stopped.onFailure(
+        failure -> {
+          if (gate().lifecycle().awaitsStop()) {
+            report(" has failed to stop", DetectedBy.REQUEST, failure);
+          }
+        });
     return gate().awaitStop(stopped).otherwiseEmpty();
   }
 

@@ -1,5 +1,6 @@
 package dev.vertxmesh.proc.entity;
 
+import dev.vertxmesh.logging.LineLimiter;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.entity.EntityStates.Limits;
 import io.vertx.core.Context;
@@ -8,12 +9,17 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** What the shards of one name share in a JVM: the options, the states and one timer. */
 public final class EntityHost {
 
+  private static final Logger LOG = LoggerFactory.getLogger(EntityHost.class);
   private static final long MAX_TICK_MILLIS = 100;
 
   private final String name;
@@ -25,7 +31,7 @@ public final class EntityHost {
   private final Context clock;
 
   /** The shards that have started, and are not yet both closed and empty. */
-  private int shards;
+  private final Set<ShardVerticle> shards = ConcurrentHashMap.newKeySet();
 
   private boolean ticking;
 
@@ -74,8 +80,8 @@ public final class EntityHost {
     return states;
   }
 
-  synchronized void onShardStarted() {
-    shards++;
+  synchronized void onShardStarted(ShardVerticle shard) {
+    shards.add(shard);
     EntityHosts.of(clock.owner()).add(this);
     if (!ticking) {
       ticking = true;
@@ -83,8 +89,25 @@ public final class EntityHost {
     }
   }
 
-  synchronized void onShardEmpty() {
-    shards--;
+  void onShardEmpty(ShardVerticle shard) {
+    shards.remove(shard);
+  }
+
+  /** Abandons all entities, and completes once they are undeployed. */
+  synchronized Future<?> abandon() {
+    Future<?> undeployed = Future.join(shards.stream().map(ShardVerticle::abandon).toList());
+    reportUnstopped();
+    return undeployed;
+  }
+
+  private void reportUnstopped() {
+    int count = states.takeUnstopped();
+    if (count > 0) {
+      String problem =
+          "%s: %s entities are abandoned before their stop() has completed: raise mesh.actor.stop-timeout, or add JVMs"
+              .formatted(name, count);
+      LineLimiter.of(clock.owner()).log("entity stops of " + name, LOG.atError(), () -> problem);
+    }
   }
 
   private void tickLater() {
@@ -95,7 +118,8 @@ public final class EntityHost {
   private void tick() {
     states.onTick(System.nanoTime());
     synchronized (this) {
-      ticking = shards > 0;
+      reportUnstopped();
+      ticking = !shards.isEmpty();
       if (ticking) {
         tickLater();
       }

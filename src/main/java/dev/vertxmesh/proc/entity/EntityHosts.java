@@ -1,6 +1,7 @@
 package dev.vertxmesh.proc.entity;
 
 import dev.vertxmesh.model.EntityCounts;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.util.Map;
@@ -28,6 +29,11 @@ public final class EntityHosts implements Shareable {
   /** Drops the counts of a name that this JVM has withdrawn. */
   public void forget(String name) {
     hosts.remove(name);
+  }
+
+  /** Abandons all entities, and completes once they are undeployed. */
+  public Future<?> abandonAll() {
+    return Future.join(hosts.values().stream().map(EntityHost::abandon).toList());
   }
 
   public EntityCounts counts(String name) {

@@ -169,12 +169,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** Requests a later token of the mesh, and reports {@link #onToken} in any case. */
     void renewTokens();
 
-    /**
-     * Called once, when a closed shard waits for no instance any longer.
-     *
-     * @param unstopped how many instances are abandoned without their stop()
-     */
-    void onEmpty(int unstopped);
+    /** Called once, when a closed shard waits for no instance any longer. */
+    void onEmpty();
   }
 
   /** One verticle. After {@link #stop} or {@link #terminate}, it reports {@link #onStopped}. */
@@ -258,7 +254,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The number of the call that has caused its latest start. */
     private long starter;
 
-    /** Its key in {@link #idleStops}, while it is there. */
+    /** Its key in {@link #plannedStops}, while it is there. */
     private long stopNumber;
 
     /** What {@link LateCalls} has learned since its queue was last empty. */
@@ -267,6 +263,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     private boolean woken;
     private boolean retiring;
     private boolean abandoned;
+
+    /** Whether its instance is from before its shard began to vacate. */
+    private boolean resident;
 
     /** Whether it is one of the queued stops of its shard. */
     private boolean stopQueued;
@@ -395,12 +394,12 @@ public final class EntityStates<C extends EntityStates.Call> {
   private final Set<Entity<C>> awaitingRoom = new LinkedHashSet<>();
 
   /**
-   * The idle or evicted entities that are stopping, by their numbers. Each may be queued behind the
-   * earlier ones, so only the first can be overdue.
+   * The idle, evicted or leaving entities that are stopping, by their numbers. Each may be queued
+   * behind the earlier ones, so only the first can be overdue.
    */
-  private final NavigableMap<Long, Entity<C>> idleStops = new TreeMap<>();
+  private final NavigableMap<Long, Entity<C>> plannedStops = new TreeMap<>();
 
-  /** Those of them whose stop still waits for its thread. */
+  /** The idle or evicted ones whose stop still waits for its thread. */
   private final Set<Entity<C>> queuedIdleStops = new HashSet<>();
 
   /** The terminated shards that still have instances, each with its deadline. */
@@ -414,6 +413,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   private int ids;
   private int starting;
   private int stopping;
+  private int unstopped;
 
   /** How many idle entities have yet to begin their stop for those that await room. */
   private int evictions;
@@ -610,6 +610,10 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.open = null;
       beginStop(entity, now);
     }
+    if (endPlannedStop(entity, now)) {
+      // The stops reach a pool in the order in which they get their threads.
+      addPlannedStop(entity);
+    }
     renewStopTimeout(entity, now);
     onStopDequeued(entity, now);
   }
@@ -636,6 +640,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       if (shard.released) {
         abandon(entity);
       } else {
+        addPlannedStop(entity);
         entity.instance.stop();
       }
     }
@@ -643,7 +648,7 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   private void abandon(Entity<C> entity) {
     entity.abandoned = true;
-    idleStops.remove(entity.stopNumber);
+    plannedStops.remove(entity.stopNumber);
     if (entity.waiting == null) {
       Line.leave(entity);
     }
@@ -655,12 +660,13 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (entity.instance != instance) {
       return;
     }
-    endIdleStop(entity, now);
+    endPlannedStop(entity, now);
     entity.instance = null;
     entity.phase = Phase.ASLEEP;
     entity.woken = false;
     entity.retiring = false;
     entity.abandoned = false;
+    entity.resident = false;
     stopping--;
     stops++;
     onStopDequeued(entity, now);
@@ -674,11 +680,18 @@ public final class EntityStates<C extends EntityStates.Call> {
   }
 
   /** The next stop may have been queued behind this one, so its time counts from now. */
-  private void endIdleStop(Entity<C> entity, long now) {
-    if (idleStops.remove(entity.stopNumber) != null) {
-      Optional.ofNullable(idleStops.higherEntry(entity.stopNumber))
+  private boolean endPlannedStop(Entity<C> entity, long now) {
+    boolean planned = plannedStops.remove(entity.stopNumber) != null;
+    if (planned) {
+      Optional.ofNullable(plannedStops.higherEntry(entity.stopNumber))
           .ifPresent(next -> renewStopTimeout(next.getValue(), now));
     }
+    return planned;
+  }
+
+  private void addPlannedStop(Entity<C> entity) {
+    entity.stopNumber = ++lastStopNumber;
+    plannedStops.put(entity.stopNumber, entity);
   }
 
   /** Stops the entities that must make room, or have been idle for too long. */
@@ -686,11 +699,10 @@ public final class EntityStates<C extends EntityStates.Call> {
     evictions = Math.min(evictions, awaitingRoom.size());
     while (idle.first != null
         && queuedIdleStops.size() < MAX_QUEUED_STOPS
-        && (evictions > 0 || (now - idle.first.due >= 0 && idleStops.size() < MAX_IDLE_STOPS))) {
+        && (evictions > 0 || (now - idle.first.due >= 0 && plannedStops.size() < MAX_IDLE_STOPS))) {
       Entity<C> entity = idle.first;
       evictions = Math.max(0, evictions - 1);
-      entity.stopNumber = ++lastStopNumber;
-      idleStops.put(entity.stopNumber, entity);
+      addPlannedStop(entity);
       queuedIdleStops.add(entity);
       beginStop(entity, now).stop();
     }
@@ -725,13 +737,28 @@ public final class EntityStates<C extends EntityStates.Call> {
    * @param then runs under the lock, once no entity is left
    */
   public synchronized void vacate(Shard<C> shard, long now, Runnable then) {
+    shard.onVacated = shard.entities.isEmpty() ? null : then;
     if (shard.entities.isEmpty()) {
       then.run();
-      return;
     }
-    shard.onVacated = then;
-    shard.vacating = true;
-    List.copyOf(shard.entities.values()).forEach(entity -> advance(entity, now));
+    if (!shard.vacating) {
+      shard.vacating = true;
+      for (Entity<C> entity : List.copyOf(shard.entities.values())) {
+        entity.resident = entity.instance != null;
+        advance(entity, now);
+      }
+    }
+  }
+
+  /**
+   * Whether a shard waits for a stop or a cast that is not overdue. Until it is closed, the
+   * instances that calls have started during its drain do not count, because those may never end.
+   */
+  public synchronized boolean isStopping(Shard<C> shard) {
+    return shard.entities.values().stream()
+        .filter(entity -> (entity.resident || shard.closed) && !entity.abandoned)
+        .anyMatch(
+            entity -> entity.phase == Phase.STOPPING || (shard.closed && entity.open != null));
   }
 
   /** Stops the entities that the drain of a shard has left. They first finish their open casts. */
@@ -768,6 +795,19 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
+  /** Terminates the entities of a shard, and waits for none of them. */
+  public synchronized void abandon(Shard<C> shard, long now) {
+    terminate(shard, now);
+    release(shard);
+  }
+
+  /** Returns how many entities were abandoned with their shards since the previous call. */
+  public synchronized int takeUnstopped() {
+    int count = unstopped;
+    unstopped = 0;
+    return count;
+  }
+
   /** Returns the calls to their senders. The confirmed casts are kept for the next shard. */
   private void returnWaiting(Entity<C> entity) {
     int casts = entity.waiting == null ? 0 : entity.waiting.size() - entity.unanswered;
@@ -798,10 +838,14 @@ public final class EntityStates<C extends EntityStates.Call> {
     terminated.remove(shard);
     if (!shard.released) {
       shard.released = true;
-      shard.entities.values().stream()
-          .filter(entity -> entity.phase == Phase.STOPPING && !entity.abandoned)
-          .forEach(this::abandon);
-      shard.effects.onEmpty(shard.leaving.size);
+      shard.effects.onEmpty();
+      unstopped += shard.leaving.size;
+      for (Entity<C> entity : shard.entities.values()) {
+        if (entity.phase == Phase.STOPPING && !entity.abandoned) {
+          unstopped++;
+          abandon(entity);
+        }
+      }
     }
   }
 
@@ -809,8 +853,8 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   /** Applies the deadlines. Its work follows the entities that are busy or due. */
   public synchronized void onTick(long now) {
-    while (!idleStops.isEmpty() && now - idleStops.firstEntry().getValue().due >= 0) {
-      abandon(idleStops.firstEntry().getValue());
+    while (!plannedStops.isEmpty() && now - plannedStops.firstEntry().getValue().due >= 0) {
+      abandon(plannedStops.firstEntry().getValue());
     }
     while (failed.first != null && now - failed.first.backOff.until() >= FAILURE_MEMORY) {
       forget(failed.first);
@@ -849,7 +893,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     } else if (entity.phase == Phase.STOPPING
         && !entity.abandoned
         && now - entity.due >= 0
-        && !idleStops.containsKey(entity.stopNumber)) {
+        && !plannedStops.containsKey(entity.stopNumber)) {
       abandon(entity);
     } else if (entity.open != null && entity.open.stream().anyMatch(call -> isOverdue(call, now))) {
       entity.instance.onOverdue(false);

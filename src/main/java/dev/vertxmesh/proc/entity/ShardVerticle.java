@@ -26,6 +26,8 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,18 +63,20 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     address = ActorAddress.parse(inbox);
     home = Contexts.detachedBeside(context);
     shard = new EntityStates.Shard<>(address.incarnation(), this);
-    host.onShardStarted();
+    host.onShardStarted(this);
     actor.gate().onClose(this::terminate);
     if (!actor.gate().isOpen()) {
       return terminate();
     }
     actor.gate().stopping().onSuccess(begun -> later(this::announceStop));
-    actor.gate().onDrained(this::vacate);
+    actor.gate().onDrained(this::vacate, () -> states().isStopping(shard));
     return context.owner().eventBus().localConsumer(inbox, this::onMessage).completion();
   }
 
+  /** No entity waits with its stop for the call of another. */
   private void announceStop() {
     states().instances(shard).forEach(one -> ((EntityActor) one).gate().beginStop());
+    states().vacate(shard, System.nanoTime(), () -> {});
   }
 
   private Future<?> vacate() {
@@ -93,6 +97,16 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
   private Future<?> terminate() {
     states().terminate(shard, System.nanoTime());
     return empty.future();
+  }
+
+  /** Abandons its entities, and completes once they are undeployed. */
+  Future<?> abandon() {
+    List<Future<?>> closed = new ArrayList<>();
+    states()
+        .instances(shard)
+        .forEach(one -> closed.add(((EntityActor) one).gate().contextClosed()));
+    states().abandon(shard, System.nanoTime());
+    return Future.join(closed);
   }
 
   private void onMessage(Message<Object> message) {
@@ -293,17 +307,10 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
   }
 
   @Override
-  public void onEmpty(int unstopped) {
+  public void onEmpty() {
     later(
         () -> {
-          if (unstopped > 0) {
-            String problem =
-                "%s entities of shard %s are abandoned without stop(): raise mesh.actor.stop-timeout, or add JVMs"
-                    .formatted(unstopped, address.rank());
-            LineLimiter.of(home.owner())
-                .log("entity stops", LOG.atError(), () -> host.name() + ": " + problem);
-          }
-          host.onShardEmpty();
+          host.onShardEmpty(this);
           empty.complete();
         });
   }

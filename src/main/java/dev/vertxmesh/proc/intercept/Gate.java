@@ -44,6 +44,8 @@ public final class Gate {
   /** Null unless the actor has work of its own at the end of its drain. */
   private volatile Supplier<Future<?>> finisher;
 
+  private volatile BooleanSupplier stoppingParts = () -> false;
+
   private volatile Future<?> cancelled = Future.succeededFuture();
 
   private volatile boolean stopBegun;
@@ -202,9 +204,17 @@ public final class Gate {
   /**
    * Has {@code finish} called whenever a planned stop has no open request left. The drain lasts
    * until that returns a completed future, or until its deadline.
+   *
+   * @param working whether parts of the actor are stopping, which have deadlines of their own
    */
-  public void onDrained(Supplier<Future<?>> finish) {
+  public void onDrained(Supplier<Future<?>> finish, BooleanSupplier working) {
     finisher = finish;
+    stoppingParts = working;
+  }
+
+  /** See {@link #onDrained}. */
+  public boolean hasStoppingParts() {
+    return stoppingParts.getAsBoolean();
   }
 
   /** Begins the work of {@link #onDrained}. */
@@ -287,6 +297,7 @@ public final class Gate {
   public synchronized void forgetContexts() {
     context = null;
     finisher = null;
+    stoppingParts = () -> false;
     children = Set.of();
   }
 

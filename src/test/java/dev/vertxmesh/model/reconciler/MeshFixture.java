@@ -55,6 +55,7 @@ final class MeshFixture {
   final Map<String, Host> hosts = new LinkedHashMap<>();
   final Map<String, Drain> drains = new HashMap<>();
   final Map<String, Ranks> lacking = new HashMap<>();
+  Observed.Moves moves = Observed.Moves.ANY;
   final Map<Integer, Observed.Requirement> requirements = new HashMap<>();
   final Set<String> lostNodes = new HashSet<>();
   final List<Target> targets = new ArrayList<>();
@@ -361,7 +362,7 @@ final class MeshFixture {
             false,
             lacking,
             true,
-            0);
+            moves);
     Observed observed =
         new Observed(
             reports, lostNodes, noQuorum, takeover, known, drains, targets, check, 0, followers);

@@ -51,10 +51,46 @@ class SpreaderTest {
   }
 
   @Test
-  void drainMovesABatchAtATimeUntilHalfOfItsTimeHasPassed() {
+  void rebalancingTakesTheGivenBatchAndPassesOverBusyRanks() {
+    MeshFixture mesh = MeshFixture.spread(64, "a");
+    mesh.moves = new Observed.Moves(3, Ranks.range(0, 2), 0);
+    join(mesh, "b");
+    mesh.after(Host.WARM_UP_MS);
+    assertThat(mesh.stops()).isEqualTo(Ranks.range(2, 5));
+
+    mesh.moves = new Observed.Moves(3, Ranks.range(0, 5), 0);
+    mesh.reconcile();
+    assertThat(mesh.stops())
+        .as("ranks that finish a call hold up none")
+        .isEqualTo(Ranks.range(2, 8));
+
+    mesh.settle();
+    mesh.after(1_000);
+    mesh.settle();
+    assertThat(mesh.placement()).startsWith("a", "a").filteredOn("b"::equals).hasSize(32);
+  }
+
+  @Test
+  void jvmWhoseRanksAreAllBusyHoldsUpNoOther() {
+    MeshFixture mesh = MeshFixture.spread(12, "a", "b");
+    String busy = mesh.placement().get(0);
+    mesh.moves = new Observed.Moves(1, Ranks.range(0, 6), 0);
+    join(mesh, "c");
+
+    for (long wait : List.of(Host.WARM_UP_MS, 1_000L)) {
+      mesh.after(wait);
+      mesh.settle();
+    }
+
+    assertThat(mesh.placement()).filteredOn(busy::equals).hasSize(6);
+    assertThat(mesh.placement()).filteredOn("c"::equals).hasSize(3);
+  }
+
+  @Test
+  void drainMovesABatchAtATimeUntilOneIsSlowToStop() {
     MeshFixture mesh = MeshFixture.spread(16, "a", "b");
     mesh.drain("a");
-    mesh.after(29_999);
+    mesh.after(1_999);
     assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 2));
 
     mesh.after(1);

@@ -37,7 +37,6 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   private final List<Refusal> refusals = new ArrayList<>();
   private final Queue<Verticle> stopRequests = new ArrayDeque<>();
   private int renewals;
-  private int unstopped;
   private boolean empty;
 
   /** Close to the overflow of {@link System#nanoTime}. */
@@ -138,8 +137,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
   }
 
   @Override
-  public void onEmpty(int left) {
-    unstopped = left;
+  public void onEmpty() {
     empty = true;
   }
 
@@ -264,7 +262,9 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(empty).isFalse();
     pass(1);
     assertThat(empty).as("the successor waits for no undeployment").isTrue();
-    assertThat(unstopped).isEqualTo(100 - EntityStates.MAX_QUEUED_STOPS);
+    assertThat(states.takeUnstopped())
+        .as("those that were not logged singly")
+        .isEqualTo(100 - EntityStates.MAX_QUEUED_STOPS);
     for (int round = 0; round < all.size(); round++) {
       all.stream()
           .filter(one -> one.abandoned)
@@ -403,6 +403,41 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(states.size()).isZero();
   }
 
+  /** The stops reach the pool in another order than they were requested. */
+  @Test
+  void leavingEntitiesThatQueueAtAPoolAreWaitedForAndOnlyOneThatHangsIsAbandoned() {
+    states = withAtMost(1_000);
+    List<Verticle> all = IntStream.range(0, 1_000).mapToObj(id -> idle("id-" + id)).toList();
+    states.vacate(shard, now, () -> {});
+    Verticle late = stopRequests.remove();
+    List<Verticle> queue = beginStops();
+    states.onUndeploying(late.entity, late, now);
+    queue.add(late);
+    Verticle hung = queue.remove(500);
+
+    for (Verticle next : queue) {
+      assertThat(states.isStopping(shard)).isTrue();
+      pass(200);
+      states.onStopped(next.entity, next, now);
+    }
+
+    assertThat(all).filteredOn(one -> one.abandoned).containsExactly(hung);
+    assertThat(states.isStopping(shard)).isFalse();
+  }
+
+  @Test
+  void instanceThatACallHasStartedDuringTheDrainDoesNotProlongIt() {
+    running("busy").take();
+    states.vacate(shard, now, () -> {});
+
+    Verticle late = idle("late");
+
+    assertThat(late.stopping).isTrue();
+    assertThat(states.isStopping(shard)).isFalse();
+    states.close(shard, now);
+    assertThat(states.isStopping(shard)).isTrue();
+  }
+
   @Test
   void entityThatWaitsForItsIdleStopTakesACallAndStays() {
     states = withAtMost(100);
@@ -481,7 +516,8 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     stopInTurn(10);
     assertThat(states.size()).as("after 9,990 ms of its stop").isOne();
     assertThat(hung.abandoned).isFalse();
-    pass(10);
+    // The others that waited for a thread with it were ahead of it until they had one.
+    pass(10 * EntityStates.MAX_QUEUED_STOPS);
 
     assertThat(all).filteredOn(one -> one.abandoned).containsExactly(hung);
   }
