@@ -14,6 +14,8 @@ import io.vertx.core.Vertx;
 import io.vertx.spi.cluster.hazelcast.HazelcastClusterManager;
 import java.lang.reflect.Constructor;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -92,12 +94,15 @@ public final class MemberChannel {
     return !events.getRegistrations(SERVICE, address).isEmpty();
   }
 
-  /** Whether any member listens at an address with this prefix. */
-  public boolean hasListenerUnder(String prefix) {
+  /** The addresses with this prefix at which any member listens. */
+  public List<String> addressesUnder(String prefix) {
     EventServiceSegment<?> topics = ((EventServiceImpl) events).getSegment(SERVICE, false);
-    return topics != null
-        && topics.getRegistrations().entrySet().stream()
-            .anyMatch(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty());
+    return topics == null
+        ? List.of()
+        : topics.getRegistrations().entrySet().stream()
+            .filter(topic -> topic.getKey().startsWith(prefix) && !topic.getValue().isEmpty())
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /** Sends a text, and returns false if no member listens at {@code address}. */

@@ -1,6 +1,8 @@
 package dev.vertxmesh.platform;
 
+import com.hazelcast.cluster.Address;
 import com.hazelcast.config.Config;
+import com.hazelcast.config.ConfigAccessor;
 import com.hazelcast.config.DiscoveryStrategyConfig;
 import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.TcpIpConfig;
@@ -8,10 +10,13 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.util.AddressUtil;
 import com.hazelcast.internal.util.AddressUtil.AddressHolder;
 import com.hazelcast.internal.util.AddressUtil.AddressMatcher;
+import com.hazelcast.spi.discovery.DiscoveryNode;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -117,12 +122,53 @@ public final class MemberDiscovery {
         : strategy.getDiscoveryStrategyFactory().getDiscoveryStrategyType().getName();
   }
 
-  /** Asks Kubernetes for the pods, without the ports, which Hazelcast only guesses. Blocks. */
+  /**
+   * The name that stands for all pods, if that discovery resolves one instead of asking the API.
+   */
+  public Optional<Endpoint> serviceName() {
+    return kubernetes().setting("service-dns").map(name -> new Endpoint(name, Endpoint.ANY_PORT));
+  }
+
+  /**
+   * Asks Kubernetes for the pods that could run, without the ports, which Hazelcast only guesses.
+   * Blocks.
+   */
   public List<Endpoint> pods() {
-    return StreamSupport.stream(node.getDiscoveryService().discoverNodes().spliterator(), false)
+    Iterable<DiscoveryNode> found = node.getDiscoveryService().discoverNodes();
+    // Asking in this order keeps a new pod that has taken the address of a terminated one.
+    Set<String> terminated = kubernetes().terminated();
+    return StreamSupport.stream(found.spliterator(), false)
         .map(pod -> new Endpoint(pod.getPrivateAddress().getHost(), Endpoint.ANY_PORT))
+        .filter(pod -> !terminated.contains(pod.host()))
         .distinct()
         .toList();
+  }
+
+  private KubernetesPods kubernetes() {
+    JoinConfig join = joinOf(node.getConfig());
+    return new KubernetesPods(
+        join.getDiscoveryConfig().getDiscoveryStrategyConfigs().stream()
+            .filter(strategy -> classOf(strategy).startsWith(KUBERNETES))
+            .<Map<String, ?>>map(DiscoveryStrategyConfig::getProperties)
+            .findFirst()
+            .orElseGet(join.getKubernetesConfig()::getProperties));
+  }
+
+  /** Whether this member is configured to tell the others an address of its choice. */
+  public boolean hasPublicAddress() {
+    Config config = node.getConfig();
+    return config.getProperty("hazelcast.local.publicAddress") != null
+        || ConfigAccessor.getActiveMemberNetworkConfig(config).getPublicAddress() != null;
+  }
+
+  /** The port on which this member listens, which its public address may not have. */
+  public int boundPort() {
+    int published = node.getThisAddress().getPort();
+    return node.getLocalAddressRegistry().getLocalAddresses().stream()
+        .map(Address::getPort)
+        .filter(port -> port != published)
+        .findFirst()
+        .orElse(published);
   }
 
   private static JoinConfig joinOf(Config config) {

@@ -86,6 +86,13 @@ public final class Lan implements AutoCloseable {
       space.ip("addr add " + address() + "/24 dev cable");
     }
 
+    /** Gives it a further address in this network, and returns that. */
+    public String addAddress() {
+      String further = addressOf(nextHost++);
+      space.ip("addr add " + further + "/24 dev cable");
+      return further;
+    }
+
     /** Adds an interface that leads to no other machine, with the same address on each. */
     public void addDockerBridge() {
       space.ip("link add docker0 type veth peer name container");

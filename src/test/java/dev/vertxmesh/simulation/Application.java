@@ -85,6 +85,9 @@ final class Application {
   /** The machines of the listed members that never vote. */
   final List<String> frontEnds = new ArrayList<>();
 
+  /** What the list is that Hazelcast gives the JVMs that start from now on. */
+  ListedMembers.Kind memberList = ListedMembers.Kind.COMPLETE;
+
   /** By how much the list lags that a new JVM reads. */
   Supplier<Duration> listLag = () -> Duration.ZERO;
 

@@ -21,6 +21,16 @@ import java.util.stream.Stream;
  */
 final class ListedMembers {
 
+  enum Kind {
+    /** It is the same everywhere, as on Kubernetes. */
+    COMPLETE,
+    /** A name that drops the machines that its reader cannot reach, as in Docker Swarm. */
+    REACHABLE,
+    /** A name whose first answer the JVM caches for ever. */
+    CACHED
+  }
+
+  private final Kind kind;
   private final ApplicationJvm reader;
   private final Application application;
   private final Supplier<Set<String>> pods;
@@ -30,7 +40,9 @@ final class ListedMembers {
   ListedMembers(ApplicationJvm reader, Supplier<Set<String>> pods) {
     this.reader = reader;
     this.application = reader.application;
-    this.pods = pods;
+    this.kind = application.memberList;
+    Set<String> first = kind == Kind.CACHED ? pods.get() : Set.of();
+    this.pods = kind == Kind.CACHED ? () -> first : pods;
     this.unlistedVoters = new UnlistedVoters(reader.settings.get(MeshSettings.QUORUM_TIMEOUT));
   }
 
@@ -39,7 +51,9 @@ final class ListedMembers {
     read();
     return pods.get().contains(reader.pod)
         ? Future.succeededFuture(
-            Optional.of(NodeSource.ofAddresses(() -> Future.succeededFuture(read()))))
+            Optional.of(
+                NodeSource.ofAddresses(
+                    () -> Future.succeededFuture(read()), kind != Kind.COMPLETE)))
         : reader.jvm.delay(Duration.ofMillis(500)).compose(due -> admit());
   }
 
@@ -49,6 +63,9 @@ final class ListedMembers {
     applications()
         .filter(other -> other != application)
         .forEach(other -> machines.addAll(other.listed()));
+    if (kind == Kind.REACHABLE) {
+      machines.removeIf(machine -> !reaches(machine));
+    }
     Map<String, String> voters =
         members()
             .filter(
@@ -57,6 +74,11 @@ final class ListedMembers {
     List<ListedAddress> list =
         machines.stream().map(machine -> at(machine, voters.keySet())).toList();
     return unlistedVoters.addTo(list, voters, reader.jvm.now());
+  }
+
+  private boolean reaches(String machine) {
+    World world = application.world;
+    return world.network.passesMembers(reader.member.machine, world.machine(machine));
   }
 
   private Stream<Application> applications() {

@@ -7,8 +7,12 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application without options, whose list of nodes is that of Hazelcast. */
 class ListedMembersScenariosTest extends Scenario {
@@ -124,6 +128,136 @@ class ListedMembersScenariosTest extends Scenario {
     assertThat(check.instances(BILLING)).hasSize(1);
     world.network.heal();
     check.awaitConvergence();
+  }
+
+  /** Each JVM starts after the one before it, so the oldest have cached the shortest lists. */
+  @ParameterizedTest
+  @CsvSource({
+    "REACHABLE, 2, 1",
+    "REACHABLE, 3, 1",
+    "REACHABLE, 3, 2",
+    "REACHABLE, 4, 2",
+    "REACHABLE, 5, 2",
+    "CACHED, 3, 1",
+    "CACHED, 5, 2"
+  })
+  void onlyOneSideRunsAlthoughEachSeesItsWholeList(ListedMembers.Kind kind, int size, int cutOff) {
+    application.memberList = kind;
+    application.name = "shop";
+    IntStream.range(0, size).forEach(index -> start(1));
+
+    separate(application.up().subList(0, cutOff));
+    world.run(ofMinutes(4));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+    assertThat(application.up())
+        .filteredOn(jvm -> !jvm.quorum().holds())
+        .isNotEmpty()
+        .allMatch(jvm -> jvm.quorum().reason().contains("a DNS name may omit JVMs that still run"));
+    world.network.heal();
+    check.awaitConvergence();
+  }
+
+  private void separate(List<ApplicationJvm> side) {
+    faults.separate(side.stream().map(jvm -> jvm.member.machine).toList(), Network.Block.DROP);
+  }
+
+  @Test
+  void jvmThatAnUpdateAddsToAMinorityGivesItNoQuorum() {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+    ApplicationJvm cutOff = start(3).get(0);
+    faults.separate(
+        List.of(cutOff.member.machine, world.machine(application.nextName())), Network.Block.DROP);
+
+    ApplicationJvm added = application.launch();
+    world.run(ofMinutes(4));
+
+    assertThat(List.of(cutOff, added)).noneMatch(jvm -> jvm.quorum().holds());
+    assertThat(check.serving(BILLING)).hasSize(1);
+    world.network.heal();
+    check.awaitConvergence();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void jvmThatRestartsInAMinorityLearnsWhomItsNameOmits(int size) {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+    IntStream.range(0, size).forEach(index -> start(1));
+    List<ApplicationJvm> minority = application.up().subList(size - 2, size);
+    separate(minority);
+
+    for (ApplicationJvm jvm : minority) {
+      world.run(ofMinutes(1));
+      application.restartAtOnce(jvm);
+    }
+    world.run(ofMinutes(3));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+    world.network.heal();
+    check.awaitConvergence();
+  }
+
+  @Test
+  void newJvmFoundsNoClusterOnceItsNameHasLostMostAddresses() {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+    application.frontEnds.addAll(List.of("second", "third"));
+    ApplicationJvm jvm = application.launch();
+    world.run(ofSeconds(10));
+
+    application.frontEnds.clear();
+    world.run(ofMinutes(3));
+
+    assertThat(check.instances(BILLING)).isEmpty();
+    assertThat(jvm.quorum().reason()).contains("lacks most of its 3 addresses", "start them again");
+  }
+
+  @Test
+  void newJvmFoundsAClusterOnceTheOneThatItReplacesHasLeftItsName() {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+    application.frontEnds.add("old");
+    application.launch();
+    world.run(ofSeconds(10));
+
+    application.frontEnds.clear();
+    world.run(ofSeconds(10));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 2, 0", "3, 2, 3", "3, 3, 3", "3, 3, 12", "2, 2, 5", "5, 5, 3"})
+  void killedContainersThatAreReplacedAtOtherAddressesNeedNoOperator(
+      int size, int count, int seconds) {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+
+    for (ApplicationJvm old : start(size).subList(0, count)) {
+      application.delete(old);
+      application.launch();
+      world.run(ofSeconds(seconds));
+    }
+    world.run(ofMinutes(3));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
+    check.awaitConvergence();
+  }
+
+  @Test
+  void gracefulScalingBehindANameNeedsNoOperator() {
+    application.memberList = ListedMembers.Kind.REACHABLE;
+
+    start(5).subList(0, 4).forEach(application::shutDown);
+    world.run(ofMinutes(1));
+
+    assertThat(application.up()).hasSize(1);
+    check.awaitConvergence();
+  }
+
+  @Test
+  void killedMajorityThatACompleteListDropsNeedsNoOperator() {
+    start(3).subList(0, 2).forEach(application::delete);
+    world.run(ofMinutes(1));
+
+    assertThat(check.serving(BILLING)).hasSize(1);
   }
 
   /** JVMs that find each other by multicast have no list. */

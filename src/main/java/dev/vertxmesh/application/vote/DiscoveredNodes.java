@@ -18,16 +18,19 @@ import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.security.Security;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,11 +46,16 @@ final class DiscoveredNodes {
   /** CoreDNS and then Java each cache an answer for 30 s. */
   private static final Duration LISTING_DELAY = Duration.ofSeconds(70);
 
+  /** With the cache of CoreDNS, a longer one would let the list lag by more than it may. */
+  private static final Duration MAX_CACHE_TIME = Duration.ofSeconds(60);
+
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
   private static final String FIRST_VOTE_LOCK = "mesh.first-vote";
 
+  private static final String ALIASES = "mesh.aliases ";
+
   private static final String POD_REMEDY =
-      "On Kubernetes, the service must be headless, select this pod, and have publishNotReadyAddresses: true";
+      "On Kubernetes, the service must be headless, select this pod, and have publishNotReadyAddresses: true. A StatefulSet also needs podManagementPolicy: Parallel";
 
   private static final String SHARED_NAME_REMEDY =
       "Hazelcast has taken the name of all members for its own address, and so joins nobody: pass that name to ClusterOptions.members, or as service-dns to Hazelcast's Kubernetes discovery";
@@ -82,7 +90,10 @@ final class DiscoveredNodes {
     this.channel = new MemberChannel(vertx);
     this.addresses =
         new MemberAddresses(
-            Endpoint.parse(membership.localAddress()), Interfaces::all, Interfaces::isOwn);
+            Endpoint.parse(membership.localAddress()),
+            Interfaces::all,
+            Interfaces::isOwn,
+            this::aliases);
     this.application = settings.get(MeshSettings.APPLICATION);
     this.timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     this.isLeaving = isLeaving;
@@ -97,8 +108,7 @@ final class DiscoveredNodes {
                 hasList
                     ? awaitListing(
                             scheduler.now().plus(isFixed() ? Duration.ZERO : LISTING_DELAY), true)
-                        .compose(
-                            listed -> vote.apply(Optional.of(NodeSource.ofAddresses(this::read))))
+                        .compose(listed -> vote.apply(Optional.of(source())))
                     : onOneMachine(() -> vote.apply(Optional.empty())));
   }
 
@@ -108,7 +118,35 @@ final class DiscoveredNodes {
 
   // With a list
 
+  private NodeSource source() {
+    return NodeSource.ofAddresses(this::read, mayBePartial());
+  }
+
+  /**
+   * In a pod, a name follows the API server, and so is the same on both sides of a partition.
+   * Elsewhere, as in Docker Swarm, it may stand for what each reader can reach.
+   */
+  private boolean mayBePartial() {
+    return listed().stream().anyMatch(Endpoint::isName)
+        && (System.getenv("KUBERNETES_SERVICE_HOST") == null || cachesLongerThan(MAX_CACHE_TIME));
+  }
+
+  /** Reads the policy of {@link java.net.InetAddress}, in which a negative time means for ever. */
+  private static boolean cachesLongerThan(Duration limit) {
+    return Stream.of(
+            Security.getProperty("networkaddress.cache.ttl"),
+            System.getProperty("sun.net.inetaddr.ttl"))
+        .filter(text -> text != null && text.strip().matches("-?[0-9]{1,10}"))
+        .map(text -> Long.parseLong(text.strip()))
+        .limit(1)
+        .anyMatch(seconds -> seconds < 0 || seconds > limit.toSeconds());
+  }
+
+  /** The entries of the configuration; none if the API of Kubernetes is asked. */
   private List<Endpoint> listed() {
+    if (discovery.usesKubernetes()) {
+      return discovery.serviceName().stream().toList();
+    }
     return discovery.listed().orElse(List.of()).stream()
         .filter(entry -> !addresses.isLoopback(entry))
         .toList();
@@ -125,7 +163,8 @@ final class DiscoveredNodes {
   }
 
   private List<Place> places() {
-    return addresses.resolve(discovery.usesKubernetes() ? discovery.pods() : listed());
+    List<Endpoint> listed = listed();
+    return addresses.resolve(listed.isEmpty() ? discovery.pods() : listed);
   }
 
   /**
@@ -191,7 +230,7 @@ final class DiscoveredNodes {
     }
     List<Place> unknown = places.stream().filter(place -> place.address().isEmpty()).toList();
     if (!unknown.isEmpty() && !addresses.includesSelf(places)) {
-      throw new IllegalStateException("it has " + describe(unknown));
+      throw new IllegalStateException("it has %s. %s".formatted(describe(unknown), POD_REMEDY));
     }
     return match(places);
   }
@@ -201,12 +240,36 @@ final class DiscoveredNodes {
     Map<String, String> voters = new HashMap<>();
     for (Member member : members) {
       if (!member.node().isEmpty()
-          && channel.hasListenerUnder(Addresses.applicationQuorum(member.node()))) {
+          && !channel.addressesUnder(Addresses.applicationQuorum(member.node())).isEmpty()) {
         voters.put(member.node(), Endpoint.parse(member.address()).host());
       }
     }
     return unlistedVoters.addTo(
         addresses.match(places, members, voters::containsKey), voters, scheduler.now());
+  }
+
+  /**
+   * The addresses of each voter's machine except a public one, by its address as a member. A voter
+   * announces them as the name of a listener, which Hazelcast passes on to each member that joins.
+   */
+  private Map<Endpoint, Set<Endpoint>> aliases() {
+    String own = ALIASES + membership.localAddress() + " ";
+    if (channel.addressesUnder(own).isEmpty()) {
+      Endpoint self = Endpoint.parse(membership.localAddress());
+      Stream<String> all =
+          Interfaces.own().stream()
+              .map(host -> new Endpoint(host, discovery.boundPort()))
+              .filter(one -> !one.equals(self) || !discovery.hasPublicAddress())
+              .map(Endpoint::toString);
+      var unused = channel.listen(own + all.collect(Collectors.joining(" ")), text -> {});
+    }
+    Map<Endpoint, Set<Endpoint>> aliases = new HashMap<>();
+    for (String name : channel.addressesUnder(ALIASES)) {
+      List<Endpoint> words =
+          Stream.of(name.strip().split(" ", -1)).skip(1).map(Endpoint::parse).toList();
+      aliases.put(words.get(0), Set.copyOf(words.subList(1, words.size())));
+    }
+    return aliases;
   }
 
   private static String describe(List<?> places) {

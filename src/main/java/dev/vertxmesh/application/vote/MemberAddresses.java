@@ -6,10 +6,12 @@ import dev.vertxmesh.runtime.quorum.ListedAddress;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +23,7 @@ final class MemberAddresses {
   private final Endpoint self;
   private final Function<String, List<InetAddress>> resolver;
   private final Predicate<InetAddress> isOwn;
+  private final Supplier<Map<Endpoint, Set<Endpoint>>> aliases;
 
   /**
    * One address of a listed entry.
@@ -44,12 +47,17 @@ final class MemberAddresses {
    *
    * @param resolver returns the addresses of a name, or none
    * @param isOwn whether an address belongs to this machine
+   * @param aliases supplies the addresses of the members' machines, each with its member's own port
    */
   MemberAddresses(
-      Endpoint self, Function<String, List<InetAddress>> resolver, Predicate<InetAddress> isOwn) {
+      Endpoint self,
+      Function<String, List<InetAddress>> resolver,
+      Predicate<InetAddress> isOwn,
+      Supplier<Map<Endpoint, Set<Endpoint>>> aliases) {
     this.self = self;
     this.resolver = resolver;
     this.isOwn = isOwn;
+    this.aliases = aliases;
   }
 
   /** Whether the entry says "loopback", which is another place on each machine. */
@@ -93,11 +101,19 @@ final class MemberAddresses {
 
   /** Whether this member calls itself by a name that stands for several machines. */
   boolean hasSharedName() {
-    return addressesOf(self.host()).size() > 1;
+    List<InetAddress> addresses = addressesOf(self.host());
+    return addresses.size() > 1 && !addresses.stream().allMatch(isOwn);
   }
 
+  /**
+   * The name of another machine may have an address that this one has too, as of Docker's bridge.
+   */
   boolean includesSelf(List<Place> places) {
-    return areAllHere(places) || places.stream().anyMatch(place -> isAt(self, place));
+    Set<Endpoint> own = aliases.get().getOrDefault(self, Set.of());
+    boolean needsAlias = !own.contains(self) && !hasSharedName();
+    return areAllHere(places)
+        || places.stream()
+            .anyMatch(place -> isAt(self, place) || (needsAlias && hasAlias(self, own, place)));
   }
 
   private boolean areAllHere(List<Place> places) {
@@ -111,12 +127,30 @@ final class MemberAddresses {
       return List.of(
           listed("this machine", Set.of(self.host()), members, this::isOnThisMachine, votes));
     }
+    Map<Endpoint, Set<Endpoint>> known = aliases.get();
     return places.stream()
         .map(
             place ->
                 listed(
-                    place.toString(), machinesOf(place), members, one -> isAt(one, place), votes))
+                    place.toString(),
+                    machinesOf(place),
+                    members,
+                    one ->
+                        isAt(one, place) || hasAlias(one, known.getOrDefault(one, Set.of()), place),
+                    votes))
         .toList();
+  }
+
+  /**
+   * Whether the place is a further address of the member's machine, or what its public address
+   * stands for. An address that is listed by itself may otherwise be that of a second JVM there.
+   */
+  private static boolean hasAlias(Endpoint member, Set<Endpoint> aliases, Place place) {
+    int port = place.entry().port();
+    return (!place.isOnly() || !aliases.contains(member))
+        && aliases.stream()
+            .filter(alias -> port == Endpoint.ANY_PORT || port == alias.port())
+            .anyMatch(alias -> machinesOf(place).contains(alias.host()));
   }
 
   private static Set<String> machinesOf(Place place) {

@@ -4,6 +4,7 @@ import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.MemberChannel;
 import dev.vertxmesh.platform.MemberSuspicion;
+import dev.vertxmesh.platform.machine.Processes;
 import dev.vertxmesh.registry.Membership;
 import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.runtime.QuorumFence;
@@ -33,6 +34,8 @@ import java.util.function.Supplier;
  * quorum. Changes of the members wait for the in-memory store, which must be started next.
  */
 public final class Votes {
+
+  private static final String KERNEL = Processes.kernel().orElse("");
 
   private final Settings settings;
   private final Optional<Supplier<Future<Set<String>>>> nodes;
@@ -150,6 +153,7 @@ public final class Votes {
     Duration timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
     return Voter.diskless(
             host, membership.localNode(), membership.localHost(), timeout, Instant.now())
+        .onKernel(KERNEL)
         .withLock(LocalProcesses.identify(ProcessHandle.current()));
   }
 

@@ -100,9 +100,8 @@ public final class ExitProofs {
   private static Optional<ExitProofs> ofJvm() {
     try {
       if (own.isEmpty()) {
-        String boot = Files.readString(Path.of("/proc/sys/kernel/random/boot_id"));
-        String kernel =
-            boot.replaceAll("\\W", "") + "." + Processes.namespace().replaceAll("\\D", "");
+        String boot = Processes.kernel().orElseThrow(IOException::new);
+        String kernel = boot + "." + Processes.namespace().replaceAll("\\D", "");
         own = Optional.of(new ExitProofs(Path.of("/dev/shm"), kernel));
         own.get().sweep(Instant.now());
       }

@@ -228,6 +228,15 @@ public final class Interfaces {
     }
   }
 
+  /** The addresses of this machine beyond loopback. */
+  public static List<String> own() {
+    return ofMachine().all.stream()
+        .map(Candidate::address)
+        .filter(address -> !address.isLoopbackAddress())
+        .map(Interfaces::text)
+        .toList();
+  }
+
   /** Whether an address is one of this machine. */
   public static boolean isOwn(InetAddress address) {
     try {

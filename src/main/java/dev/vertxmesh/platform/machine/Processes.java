@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Reads {@code /proc}. */
 public final class Processes {
@@ -12,6 +13,16 @@ public final class Processes {
   private static final Path PROC = Path.of("/proc");
 
   private Processes() {}
+
+  /** Identifies the running kernel, in letters and digits; empty outside Linux. */
+  public static Optional<String> kernel() {
+    try {
+      String boot = Files.readString(PROC.resolve("sys/kernel/random/boot_id"));
+      return Optional.of(boot.replaceAll("\\W", ""));
+    } catch (IOException notLinux) {
+      return Optional.empty();
+    }
+  }
 
   /** Names the process namespace of this JVM, as {@code pid:[4026531836]}; "none" outside Linux. */
   public static String namespace() {

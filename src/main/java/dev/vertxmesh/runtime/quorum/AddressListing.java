@@ -13,12 +13,12 @@ import java.util.stream.Stream;
  */
 final class AddressListing extends Listing {
 
-  static final AddressListing EMPTY = new AddressListing(List.of());
-
   private final Set<ListedAddress> addresses;
+  private final boolean mayBePartial;
 
-  AddressListing(List<ListedAddress> addresses) {
+  AddressListing(List<ListedAddress> addresses, boolean mayBePartial) {
     this.addresses = Set.copyOf(addresses);
+    this.mayBePartial = mayBePartial;
   }
 
   @Override
@@ -29,6 +29,11 @@ final class AddressListing extends Listing {
   @Override
   boolean isDiscovered() {
     return true;
+  }
+
+  @Override
+  boolean mayBePartial() {
+    return mayBePartial;
   }
 
   @Override

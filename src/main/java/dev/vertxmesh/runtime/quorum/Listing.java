@@ -15,6 +15,12 @@ public abstract sealed class Listing permits NameListing, AddressListing {
    */
   abstract boolean isDiscovered();
 
+  /**
+   * Whether the list may lack a JVM that still runs. A DNS name may drop those that its reader
+   * cannot reach, and a cached answer lacks those that have started since.
+   */
+  abstract boolean mayBePartial();
+
   /** Whether the list says that a JVM of this name belongs to the application. */
   abstract boolean hasName(String name);
 

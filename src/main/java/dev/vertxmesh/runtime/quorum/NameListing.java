@@ -32,6 +32,11 @@ final class NameListing extends Listing {
   }
 
   @Override
+  boolean mayBePartial() {
+    return false;
+  }
+
+  @Override
   boolean hasName(String name) {
     return names.contains(name);
   }

@@ -3,9 +3,11 @@ package dev.vertxmesh.runtime.quorum;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +20,12 @@ public final class NodeList {
   static final int MAX_LAG_TIMEOUTS = 8;
 
   private static final int MAX_HEARTBEATS_PER_REQUEST = 5;
+
+  /** The name of a StatefulSet's pod ends in its number. */
+  private static final Pattern POD_OF_SET = Pattern.compile("^[^.]+-[0-9]+\\b");
+
+  private static final String SET_REMEDY =
+      ". A StatefulSet needs podManagementPolicy: Parallel, or it starts them only once this pod is ready";
 
   private final Voter self;
   private final FailureDetector peers;
@@ -42,6 +50,7 @@ public final class NodeList {
   private Listing listing = NameListing.EMPTY;
   private Optional<String> failure = Optional.empty();
   private int hostsMet;
+  private int largestSize;
   private Request latest = new Request(FailureDetector.NEVER, -1);
 
   /** The request that has returned {@link #listing}. */
@@ -117,6 +126,7 @@ public final class NodeList {
     failure = Optional.empty();
     repetitions = existing.equals(listing) ? repetitions : 0;
     listing = existing;
+    largestSize = Math.max(largestSize, existing.size());
     answered = latest;
     named.removeIf(node -> !peers.isMember(node) && !roster.isListed(node));
     Stream.concat(roster.listed().stream(), answering())
@@ -212,7 +222,51 @@ public final class NodeList {
     return isRecent()
         && answered.hostsMet() == hostsMet
         && listing.includes(self)
-        && missing().isEmpty();
+        && missing().isEmpty()
+        && shrinkage().isEmpty();
+  }
+
+  /**
+   * What a partial list has lost, unless as many JVMs have come in its place. The other side of a
+   * partition sees the rest of such a list.
+   */
+  private Optional<String> shrinkage() {
+    if (!listing.mayBePartial()) {
+      return Optional.empty();
+    }
+    if (roster.get().isEmpty()) {
+      return 2 * listing.size() < largestSize
+          ? Optional.of("most of its %s addresses".formatted(largestSize))
+          : Optional.empty();
+    }
+    Roster current = roster.get().get();
+    List<Voter> silent =
+        roster.listed(node -> !current.isExemptFromVoting(node) && !peers.answers(node));
+    List<Voter> dropped = silent.stream().filter(voter -> !listing.includes(voter)).toList();
+    // A platform also replaces the containers of another machine that it merely cannot reach.
+    return dropped.isEmpty()
+            || (dropped.stream().noneMatch(self::isOnOtherKernelThan) && areReplaced(silent))
+        ? Optional.empty()
+        : Optional.of(String.join(", ", VoterRole.names(dropped)));
+  }
+
+  /**
+   * Whether as many JVMs have started since the first of these fell silent. A JVM cannot know that
+   * of those that are older than itself.
+   */
+  private boolean areReplaced(List<Voter> silent) {
+    Duration since =
+        silent.stream()
+            .map(voter -> peers.peer(voter.node()))
+            .map(peer -> peer.reply.isPresent() ? peer.askedAt : FailureDetector.NEVER)
+            .min(Duration::compareTo)
+            .orElseThrow();
+    return answering()
+            .filter(host -> !host.startedAt().isBefore(self.startedAt()))
+            .map(host -> host.equals(self) ? startedAt : peers.peer(host.node()).metAt)
+            .filter(metAt -> metAt.compareTo(since) > 0)
+            .count()
+        >= silent.size();
   }
 
   private boolean isRecent() {
@@ -307,9 +361,19 @@ public final class NodeList {
         .filter(missing -> !missing.isEmpty())
         .map(
             missing ->
-                "waiting for the listed nodes %s: each must %s"
-                    .formatted(String.join(", ", missing), listing.demand()))
+                "waiting for the listed nodes %s: each must %s%s"
+                    .formatted(
+                        String.join(", ", missing),
+                        listing.demand(),
+                        missing.stream().anyMatch(POD_OF_SET.asPredicate()) ? SET_REMEDY : ""))
+        .or(() -> shrinkage().map(this::describeShrinkage))
         .or(this::otherApplication);
+  }
+
+  private String describeShrinkage(String lost) {
+    return ("%s lacks %s, but a DNS name may omit JVMs that still run: if they are down, and are"
+            + " not being replaced on this machine, stop all remaining JVMs, and start them again")
+        .formatted(listing.title(), lost);
   }
 
   private Optional<String> otherApplication() {

@@ -16,7 +16,11 @@ public record NodeSource(Listing unread, Supplier<Future<Listing>> reader) {
     return new NodeSource(NameListing.EMPTY, () -> names.get().map(NameListing::new));
   }
 
-  public static NodeSource ofAddresses(Supplier<Future<List<ListedAddress>>> addresses) {
-    return new NodeSource(AddressListing.EMPTY, () -> addresses.get().map(AddressListing::new));
+  /** {@code mayBePartial} says that the addresses may lack those of JVMs that still run. */
+  public static NodeSource ofAddresses(
+      Supplier<Future<List<ListedAddress>>> addresses, boolean mayBePartial) {
+    return new NodeSource(
+        new AddressListing(List.of(), mayBePartial),
+        () -> addresses.get().map(read -> new AddressListing(read, mayBePartial)));
   }
 }

@@ -42,6 +42,23 @@ public record Voter(
     return new Voter(DISKLESS_SEAT + node, name, node, machine, "", timeout.toMillis(), startedAt);
   }
 
+  /**
+   * Adds the id of the running kernel to the seat, before the name of an application. The
+   * containers of one machine share it.
+   */
+  public Voter onKernel(String id) {
+    return new Voter(seat + "#" + id, name, node, machine, lock, timeoutMs, startedAt);
+  }
+
+  /** False if either kernel is unknown. */
+  boolean isOnOtherKernelThan(Voter other) {
+    return !kernel().isEmpty() && !other.kernel().isEmpty() && !kernel().equals(other.kernel());
+  }
+
+  private String kernel() {
+    return seat.split("@", -1)[0].replaceFirst("[^#]*#?", "");
+  }
+
   /** Adds the name of an application to the seat. */
   public Voter of(String application) {
     return application.isEmpty()

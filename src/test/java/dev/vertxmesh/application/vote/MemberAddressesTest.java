@@ -1,5 +1,6 @@
 package dev.vertxmesh.application.vote;
 
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -9,6 +10,7 @@ import dev.vertxmesh.platform.machine.Interfaces;
 import dev.vertxmesh.registry.Membership.Member;
 import dev.vertxmesh.runtime.quorum.ListedAddress;
 import java.net.InetAddress;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,15 +26,25 @@ class MemberAddressesTest {
           "shop", List.of("10.0.0.1", "10.0.0.2", "fd00::1", "fd00::2"),
           "shop-1", List.of("127.0.1.1"),
           "shop-2", List.of("fd00::2", "10.0.0.2"),
-          "shop-3", List.of());
+          "shop-3", List.of(),
+          "docker-1", List.of("172.17.0.1", "10.0.0.1"),
+          "docker-2", List.of("172.17.0.1", "10.0.0.2", "192.168.122.1"));
 
+  private final Map<Endpoint, Set<Endpoint>> aliases = new HashMap<>();
   private MemberAddresses addresses = at("10.0.0.1:5701");
 
-  private static MemberAddresses at(String self) {
+  private void announce(String member, String... others) {
+    aliases.put(Endpoint.parse(member), Stream.of(others).map(Endpoint::parse).collect(toSet()));
+  }
+
+  private MemberAddresses at(String self) {
     return new MemberAddresses(
         Endpoint.parse(self),
         MemberAddressesTest::resolve,
-        address -> address.isLoopbackAddress() || address.getHostAddress().equals("10.0.0.1"));
+        address ->
+            address.isLoopbackAddress()
+                || Set.of("10.0.0.1", "172.17.0.1").contains(address.getHostAddress()),
+        () -> aliases);
   }
 
   private static List<InetAddress> resolve(String host) {
@@ -66,10 +78,18 @@ class MemberAddressesTest {
     "10.0.0.1:5709, shop-1:5701 shop-1:5702, true",
     "192.0.2.1:5701, 192.0.2.1 192.0.2.2, true",
     "[fd00::1]:5701, shop, true",
+    "10.0.0.1:5701, docker-1 docker-2, true",
+    "docker-1:5701, docker-1 docker-2, true",
+    "10.0.0.1:5701, docker-2 10.0.0.3, false",
+    "192.0.2.1:35701, 10.0.0.1:5701 10.0.0.2:5701, true",
+    "192.0.2.1:35701, shop, true",
+    "192.0.2.1:35701, 10.0.0.1:5702 10.0.0.2:5701, false",
     "shop:5701, shop, false"
   })
   void findsThisMemberOnTheList(String self, String list, boolean isListed) {
     addresses = at(self);
+    int port = Endpoint.parse(self).port() % 10_000;
+    announce(self, "10.0.0.1:" + port, "172.17.0.1:" + port);
 
     assertThat(addresses.includesSelf(places(list))).isEqualTo(isListed);
     assertThat(addresses.hasSharedName()).isEqualTo(self.startsWith("shop:"));
@@ -80,6 +100,38 @@ class MemberAddressesTest {
     assertThat(match("shop:5701", data("voter", "10.0.0.1:5701")))
         .extracting(ListedAddress::name, ListedAddress::hasMember)
         .containsExactly(tuple("shop:5701 (10.0.0.1)", true), tuple("shop:5701 (10.0.0.2)", false));
+  }
+
+  @Test
+  void furtherAddressesOfAMachineJoinWithItsMember() {
+    announce("10.0.0.1:5701", "10.0.0.1:5701", "172.17.0.1:5701");
+    announce("docker-2:5701", "10.0.0.2:5701", "192.168.122.1:5701");
+    Member own = data("voter-1", "10.0.0.1:5701");
+
+    assertThat(match("docker-1 docker-2", own))
+        .filteredOn(address -> !address.hasMember())
+        .extracting(ListedAddress::name)
+        .containsExactly("docker-2 (10.0.0.2)", "docker-2 (192.168.122.1)");
+    assertThat(match("docker-1 docker-2", own, data("voter-2", "docker-2:5701")))
+        .allMatch(ListedAddress::hasMember);
+  }
+
+  @Test
+  void memberWithAPublicAddressJoinsFromItsPrivateOne() {
+    announce("192.0.2.2:35701", "10.0.0.2:5701");
+
+    assertThat(match("10.0.0.2:5701 10.0.0.2:5702 10.0.0.3", data("voter", "192.0.2.2:35701")))
+        .extracting(ListedAddress::hasMember)
+        .containsExactly(true, false, false);
+  }
+
+  @Test
+  void secondAddressThatIsListedByItselfNeedsAMemberOfItsOwn() {
+    announce("10.0.0.2:5701", "10.0.0.2:5701", "10.0.0.3:5701");
+
+    assertThat(match("10.0.0.2 10.0.0.3", data("voter", "10.0.0.2:5701")))
+        .extracting(ListedAddress::hasMember)
+        .containsExactly(true, false);
   }
 
   @Test

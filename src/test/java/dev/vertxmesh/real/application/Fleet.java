@@ -46,6 +46,7 @@ final class Fleet implements AutoCloseable {
   private final String clusterName = "fleet-" + UUID.randomUUID();
   private final String members;
   private final List<String> properties = new ArrayList<>();
+  private final List<String> wrappers = new ArrayList<>();
   private final List<Node> started = new ArrayList<>();
   private final List<Node> serving = new ArrayList<>();
   private final Set<Node> loaded = new HashSet<>();
@@ -116,6 +117,20 @@ final class Fleet implements AutoCloseable {
   /** Declares the network isolated, so that JVMs without keys log no warning. */
   void insecure() {
     properties.add("-Dmesh.cluster.insecure=true");
+  }
+
+  /** Lets the applications that start from now on ask a {@link NameServer} in this JVM. */
+  Fleet withNameServer() throws IOException {
+    Path file = Files.writeString(directory.resolve("resolv.conf"), "nameserver " + here() + "\n");
+    String script = "mount --bind \"$0\" /etc/resolv.conf && exec \"$@\"";
+    wrappers.addAll(List.of("sh", "-c", script, file.toString()));
+    return this;
+  }
+
+  /** Gives the applications that start from now on the variable that each pod has. */
+  Fleet inPods() {
+    wrappers.addAll(List.of("env", "KUBERNETES_SERVICE_HOST=" + here()));
+    return this;
   }
 
   /** Gives the JVMs the list of the nodes that were started and not yet deleted. */
@@ -197,7 +212,8 @@ final class Fleet implements AutoCloseable {
   }
 
   Node launch(String name, Lan.Machine machine) {
-    return expect(run(name, machine, java(), "-cp", classPath, Application.class.getName()));
+    List<String> program = Stream.concat(wrappers.stream(), java().stream()).toList();
+    return expect(run(name, machine, program, "-cp", classPath, Application.class.getName()));
   }
 
   static List<String> java() {

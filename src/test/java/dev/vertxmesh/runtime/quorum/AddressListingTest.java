@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which listed addresses voter "a" still waits for. */
 class AddressListingTest {
@@ -92,6 +94,23 @@ class AddressListingTest {
         .isNotEqualTo(listing(voting("a"), voting("b")));
   }
 
+  @ParameterizedTest
+  @CsvSource({"own, true", "'', true", "other, false"})
+  void voterThatAPartialListDropsIsReplacedOnlyOnThisKernel(String kernel, boolean isReplaced) {
+    Voter self = voters.voter("a").onKernel("own").of("shop#1");
+    Voter dropped = voters.voter("b").onKernel(kernel).of("shop#1");
+    QuorumState state = QuorumState.inMemory(self, 1, ZERO).at(ZERO, List.of("a"));
+    state.roster().adopt(Roster.foundedBy(dropped, List.of(dropped)));
+    AddressListing partial = new AddressListing(List.of(voting("a")), true);
+
+    state.nodes().expect(partial);
+    state.nodes().beginRequest(false);
+    state.nodes().onAnswer(partial);
+
+    assertThat(state.nodes().mayForget()).isEqualTo(isReplaced);
+    assertThat(self.application()).isEqualTo("shop#1");
+  }
+
   /** Member "b" joins after 10 s. */
   private void joinAndAbstain() {
     voters.host("a");
@@ -106,7 +125,7 @@ class AddressListingTest {
   }
 
   private static AddressListing listing(ListedAddress... addresses) {
-    return new AddressListing(List.of(addresses));
+    return new AddressListing(List.of(addresses), false);
   }
 
   private static ListedAddress voting(String node) {

@@ -51,6 +51,17 @@ class NodeListTest {
     assertThat(listOf("a").obstacle().orElseThrow()).contains(defect);
   }
 
+  @ParameterizedTest
+  @CsvSource({"shop-1, true", "shop-1.shop:5701 (an unknown name), true", "10.0.0.2, false"})
+  void firstPodOfAStatefulSetNamesThePolicyThatStartsTheOthers(String other, boolean isPod) {
+    listOf("a").expect(NameListing.EMPTY);
+    listOf("a").beginRequest(false);
+    listOf("a").onAnswer(new NameListing(Set.of("a", other)));
+
+    assertThat(listOf("a").obstacle().orElseThrow().contains("podManagementPolicy: Parallel"))
+        .isEqualTo(isPod);
+  }
+
   @Test
   void listIsTrustedForOneTimeoutFromItsRequest() {
     listOf("a").expect(NameListing.EMPTY);
