@@ -85,6 +85,9 @@ final class Application {
   /** The machines of the listed members that never vote. */
   final List<String> frontEnds = new ArrayList<>();
 
+  /** False if its JVMs with an arbiter find each other only through that. */
+  boolean listsMembersBesideArbiter;
+
   /** What the list is that Hazelcast gives the JVMs that start from now on. */
   ListedMembers.Kind memberList = ListedMembers.Kind.COMPLETE;
 

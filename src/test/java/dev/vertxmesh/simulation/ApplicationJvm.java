@@ -189,6 +189,10 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
         hasOwnList || world.usesMulticast
             ? () -> Future.succeededFuture(Optional.empty())
             : new ListedMembers(this, pods)::admit;
+    Optional<NodeSource> besideArbiter =
+        application.listsMembersBesideArbiter
+            ? Optional.of(new ListedMembers(this, pods).source())
+            : Optional.empty();
     Future<Void> done =
         Future.all(agent.endpoint.open(), endpoint.open())
             .compose(
@@ -196,7 +200,8 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
                     jvm.thread.call(
                         () ->
                             session.isPresent()
-                                ? votes.follow(quorum, voter, session.get(), secondSession())
+                                ? votes.follow(
+                                    quorum, voter, session.get(), secondSession(), besideArbiter)
                                 : discovered
                                     .get()
                                     .compose(list -> votes.join(quorum, voter, list))))

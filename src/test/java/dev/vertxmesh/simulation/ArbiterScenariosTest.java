@@ -454,7 +454,39 @@ class ArbiterScenariosTest extends Scenario {
   }
 
   @Test
-  void listOfNodesHoldsBackTheFirstJvmOfARolloutWhileItIsCutOff() {
+  void firstStartWithListedMembersTakesNoLongerAndEndsItsVote() {
+    useArbiter(true, "shop");
+    shop.hasNodeList = false;
+    shop.listsMembersBesideArbiter = true;
+    List<ApplicationJvm> jvms = List.of(shop.launch(), shop.launch());
+
+    world.await("the singleton", () -> !shop.check.serving(shop.billing).isEmpty());
+    world.run(ofSeconds(1));
+
+    assertThat(world.timeline.now()).isLessThan(21_000);
+    assertThat(jvms).allMatch(jvm -> jvm.quorum().applicationRule().get().voting().isEmpty());
+    shop.check.awaitConvergence();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void recordThatHasBeenUsedWaitsForNoListedMember(boolean wasListed) {
+    shop.listsMembersBesideArbiter = wasListed;
+    start(2);
+    shop.up().forEach(ApplicationJvm::kill);
+    shop.listsMembersBesideArbiter = true;
+
+    ApplicationJvm only = shop.launch();
+    world.run(ofSeconds(45));
+
+    assertThat(singleton().owner).isSameAs(only);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void listOfNodesHoldsBackTheFirstJvmOfARolloutWhileItIsCutOff(boolean isOwnList) {
+    shop.hasNodeList = isOwnList;
+    shop.listsMembersBesideArbiter = true;
     shop.start(2);
     shop.check.awaitConvergence();
     useArbiter(true, "shop");

@@ -50,11 +50,12 @@ final class ListedMembers {
   Future<Optional<NodeSource>> admit() {
     read();
     return pods.get().contains(reader.pod)
-        ? Future.succeededFuture(
-            Optional.of(
-                NodeSource.ofAddresses(
-                    () -> Future.succeededFuture(read()), kind != Kind.COMPLETE)))
+        ? Future.succeededFuture(Optional.of(source()))
         : reader.jvm.delay(Duration.ofMillis(500)).compose(due -> admit());
+  }
+
+  NodeSource source() {
+    return NodeSource.ofAddresses(() -> Future.succeededFuture(read()), kind != Kind.COMPLETE);
   }
 
   private List<ListedAddress> read() {

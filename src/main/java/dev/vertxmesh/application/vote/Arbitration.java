@@ -23,6 +23,7 @@ import dev.vertxmesh.runtime.quorum.ApplicationRule;
 import dev.vertxmesh.runtime.quorum.FailureDetector;
 import dev.vertxmesh.runtime.quorum.Heartbeats;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.runtime.quorum.NodeSource;
 import dev.vertxmesh.runtime.quorum.Voter;
 import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import dev.vertxmesh.settings.MeshSettings;
@@ -78,7 +79,7 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
       NodeQuorum.Ports ports,
       Links links,
       Settings settings,
-      Optional<Supplier<Future<Set<String>>>> nodes,
+      Optional<NodeSource> nodes,
       QuorumFence fence) {}
 
   /** The connections to the other JVMs, and what keeps their cluster in step with the pings. */
@@ -225,14 +226,18 @@ final class Arbitration implements ApplicationRule, Participant.Observer {
   }
 
   /**
-   * Whether the settings keep voters from starting apart, and no vote has yet shown that all JVMs
-   * have the arbiter. This JVM may then be the first of a rollout, and cut off.
+   * Whether a list or a setting keeps voters from starting apart, and no vote has yet shown that
+   * all JVMs have the arbiter. This JVM may then be the first of a rollout, and cut off.
+   * Hazelcast's list stays after the rollout, so it counts only until the record has been used.
    */
   private boolean mayMissVoters(Standing standing) {
     return !hasHeld
         && standing.rollout() == 0
         && !setup.links().equals(Links.NONE)
-        && (setup.nodes().isPresent()
+        && (setup
+                .nodes()
+                .filter(list -> !list.isDiscovered() || !standing.hasIssuedTokens())
+                .isPresent()
             || setup.settings().get(MeshSettings.QUORUM_INITIAL_HOSTS) > 1);
   }
 

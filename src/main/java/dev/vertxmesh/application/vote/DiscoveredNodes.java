@@ -77,11 +77,11 @@ final class DiscoveredNodes {
   private final MemberAddresses addresses;
   private final String application;
   private final Duration timeout;
-  private final BooleanSupplier isLeaving;
   private final UnlistedVoters unlistedVoters;
+  private boolean addsSelf;
   private Future<List<ListedAddress>> reading = Future.succeededFuture();
 
-  DiscoveredNodes(Vertx vertx, Settings settings, BooleanSupplier isLeaving) {
+  DiscoveredNodes(Vertx vertx, Settings settings) {
     this.vertx = vertx;
     this.scheduler = Scheduler.of(vertx);
     this.caller = scheduler.currentExecutor();
@@ -96,20 +96,30 @@ final class DiscoveredNodes {
             this::aliases);
     this.application = settings.get(MeshSettings.APPLICATION);
     this.timeout = settings.get(MeshSettings.QUORUM_TIMEOUT);
-    this.isLeaving = isLeaving;
     this.unlistedVoters = new UnlistedVoters(timeout);
   }
 
   /** Calls {@code vote} with the list, if there is one, or fails if this JVM must not vote. */
-  Future<Void> admit(Function<Optional<NodeSource>, Future<Void>> vote) {
+  Future<Void> admit(BooleanSupplier isLeaving, Function<Optional<NodeSource>, Future<Void>> vote) {
     return blocking(this::hasList)
         .compose(
             hasList ->
                 hasList
                     ? awaitListing(
-                            scheduler.now().plus(isFixed() ? Duration.ZERO : LISTING_DELAY), true)
+                            scheduler.now().plus(isFixed() ? Duration.ZERO : LISTING_DELAY),
+                            isLeaving,
+                            true)
                         .compose(listed -> vote.apply(Optional.of(source())))
                     : onOneMachine(() -> vote.apply(Optional.empty())));
+  }
+
+  /**
+   * The list, if there is one, for a JVM with an arbiter. That need not be on it, because the
+   * others find it in the record.
+   */
+  Future<Optional<NodeSource>> besideArbiter() {
+    addsSelf = true;
+    return blocking(() -> hasList() ? Optional.of(source()) : Optional.empty());
   }
 
   private <T> Future<T> blocking(Supplier<T> work) {
@@ -171,7 +181,7 @@ final class DiscoveredNodes {
    * Waits until the list has this JVM. One that cannot be read refuses nobody: a partition may be
    * the cause, and no cluster is founded without it.
    */
-  private Future<Void> awaitListing(Duration deadline, boolean isFirst) {
+  private Future<Void> awaitListing(Duration deadline, BooleanSupplier isLeaving, boolean isFirst) {
     return scheduler
         .within(timeout, "the list of members", blocking(this::omission))
         .otherwise(Optional.empty())
@@ -189,7 +199,9 @@ final class DiscoveredNodes {
                     LISTING_DELAY.toSeconds(),
                     omission.get());
               }
-              return scheduler.delay(RETRY_INTERVAL).compose(due -> awaitListing(deadline, false));
+              return scheduler
+                  .delay(RETRY_INTERVAL)
+                  .compose(due -> awaitListing(deadline, isLeaving, false));
             });
   }
 
@@ -231,6 +243,10 @@ final class DiscoveredNodes {
     List<Place> unknown = places.stream().filter(place -> place.address().isEmpty()).toList();
     if (!unknown.isEmpty() && !addresses.includesSelf(places)) {
       throw new IllegalStateException("it has %s. %s".formatted(describe(unknown), POD_REMEDY));
+    }
+    if (addsSelf && !addresses.includesSelf(places)) {
+      List<Place> own = addresses.resolve(List.of(Endpoint.parse(membership.localAddress())));
+      return match(Stream.concat(places.stream(), own.stream()).toList());
     }
     return match(places);
   }

@@ -9,7 +9,6 @@ import dev.vertxmesh.runtime.arbitration.VoteStatus;
 import dev.vertxmesh.runtime.quorum.FailureDetector;
 import dev.vertxmesh.runtime.quorum.Heartbeat;
 import dev.vertxmesh.runtime.quorum.Heartbeats;
-import dev.vertxmesh.runtime.quorum.NodeSource;
 import dev.vertxmesh.runtime.quorum.VotingQuorum;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
@@ -103,7 +102,7 @@ final class RolloutVote {
             setup.ports(),
             new Filter(setup.links().heartbeats()),
             isNew ? setup.settings() : withoutInitialHosts(setup.settings()),
-            setup.nodes().map(NodeSource::ofNames),
+            setup.nodes(),
             ownFence,
             state -> {});
     if (!isNew) {

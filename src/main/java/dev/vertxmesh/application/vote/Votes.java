@@ -63,8 +63,8 @@ public final class Votes {
    */
   public Future<Void> join(Vertx vertx, String host, BooleanSupplier isLeaving) {
     return nodes.isPresent()
-        ? vote(vertx, host, nodesOnWorker(vertx).map(NodeSource::ofNames))
-        : new DiscoveredNodes(vertx, settings, isLeaving).admit(list -> vote(vertx, host, list));
+        ? vote(vertx, host, nodesOnWorker(vertx))
+        : new DiscoveredNodes(vertx, settings).admit(isLeaving, list -> vote(vertx, host, list));
   }
 
   private Future<Void> vote(Vertx vertx, String host, Optional<NodeSource> list) {
@@ -112,6 +112,20 @@ public final class Votes {
       Arbiter.Session session,
       Optional<Arbiter.Session> second,
       boolean restorable) {
+    Future<Optional<NodeSource>> list =
+        nodes.isEmpty() && restorable && Registry.of(vertx).isShared()
+            ? new DiscoveredNodes(vertx, settings).besideArbiter()
+            : Future.succeededFuture(nodesOnWorker(vertx));
+    return list.compose(found -> follow(vertx, host, session, second, restorable, found));
+  }
+
+  private Future<Void> follow(
+      Vertx vertx,
+      String host,
+      Arbiter.Session session,
+      Optional<Arbiter.Session> second,
+      boolean restorable,
+      Optional<NodeSource> list) {
     return onOwnThread(
         vertx,
         thread -> {
@@ -122,7 +136,7 @@ public final class Votes {
                   : Arbitration.Links.NONE;
           NodeQuorum.Ports ports = NodeQuorum.Ports.of(vertx, thread);
           return new Arbitration(
-              new Arbitration.Setup(self, ports, links, settings, nodesOnWorker(vertx), fence),
+              new Arbitration.Setup(self, ports, links, settings, list, fence),
               session,
               second,
               restorable);
@@ -131,10 +145,15 @@ public final class Votes {
 
   /** Lets a node follow an arbiter, on its ports and the caller's context. */
   public Future<Void> follow(
-      NodeQuorum quorum, Voter self, Arbiter.Session session, Optional<Arbiter.Session> second) {
+      NodeQuorum quorum,
+      Voter self,
+      Arbiter.Session session,
+      Optional<Arbiter.Session> second,
+      Optional<NodeSource> discovered) {
+    Optional<NodeSource> list = nodes.map(NodeSource::ofNames).or(() -> discovered);
     NodeQuorum.Ports ports = quorum.ports();
     Arbitration.Links links = Arbitration.Links.over(ports.transport(), self, settings);
-    Arbitration.Setup setup = new Arbitration.Setup(self, ports, links, settings, nodes, fence);
+    Arbitration.Setup setup = new Arbitration.Setup(self, ports, links, settings, list, fence);
     return quorum.join(new Arbitration(setup, session, second, true), () -> {});
   }
 
@@ -158,14 +177,15 @@ public final class Votes {
   }
 
   /** The application's supplier may block. */
-  private Optional<Supplier<Future<Set<String>>>> nodesOnWorker(Vertx vertx) {
+  private Optional<NodeSource> nodesOnWorker(Vertx vertx) {
     return nodes.map(
         supplier -> {
           Context context = Blocking.isolated(vertx, "mesh-nodes");
-          return () ->
-              context
-                  .executeBlocking(supplier::get)
-                  .compose(result -> Objects.requireNonNull(result, "it has returned null"));
+          return NodeSource.ofNames(
+              () ->
+                  context
+                      .executeBlocking(supplier::get)
+                      .compose(result -> Objects.requireNonNull(result, "it has returned null")));
         });
   }
 }

@@ -93,6 +93,11 @@ public final class Standing {
     return record.needsVotes();
   }
 
+  /** Whether a verticle has ever got its fencing token from this record. */
+  public boolean hasIssuedTokens() {
+    return record.ceiling() > 0;
+  }
+
   /** Rises whenever {@link #needsVotes} changes. */
   public long rollout() {
     return record.rollout();

@@ -12,6 +12,11 @@ import java.util.function.Supplier;
  */
 public record NodeSource(Listing unread, Supplier<Future<Listing>> reader) {
 
+  /** Whether the list comes from Hazelcast, and not from the application. */
+  public boolean isDiscovered() {
+    return unread.isDiscovered();
+  }
+
   public static NodeSource ofNames(Supplier<Future<Set<String>>> names) {
     return new NodeSource(NameListing.EMPTY, () -> names.get().map(NameListing::new));
   }

@@ -79,13 +79,18 @@ class ArbiterFaultsIT {
     try (Fleet fleet = fleet("arbiter-apart", 2)) {
       Lan.Machine left = fleet.nextMachine();
       Lan.Machine right = fleet.nextMachine();
+      // The first start with a record waits for all listed members.
+      fleet.withArbiter().launch("first", left);
+      fleet.load();
+      fleet.terminate(List.of(fleet.awaitSettled()));
+      int mark = fleet.audit.mark();
       left.block(right.address(), "reject with tcp reset");
-      fleet.withArbiter().launch("a", left);
+      fleet.launch("a", left);
       fleet.launch("b", right);
       fleet.nodes().forEach(fleet::load);
-      fleet.await(() -> assertThat(fleet.audit.placement(0, "billing")).isNotEmpty());
+      fleet.await(() -> assertThat(fleet.audit.placement(mark, "billing")).isNotEmpty());
       Node standby =
-          fleet.nodes().get(fleet.audit.placement(0, "billing").containsValue("a") ? 1 : 0);
+          fleet.nodes().get(fleet.audit.placement(mark, "billing").containsValue("a") ? 1 : 0);
       fleet.awaitStandby(standby);
       fleet.exclude(standby);
 

@@ -93,7 +93,7 @@ final class Fleet implements AutoCloseable {
 
   /**
    * Gives each JVM the machines that are in use at its start as its members, because a new cluster
-   * of voters waits for all of them.
+   * waits for all of them.
    */
   private Fleet listMachinesInUse() {
     return set("members", directory.resolve("members"));
@@ -141,7 +141,7 @@ final class Fleet implements AutoCloseable {
   /** Gives the JVMs that start from now on a PostgreSQL server as their arbiter. */
   Fleet withArbiter() {
     database = database.or(() -> Optional.of(new Database(lan.here())));
-    return set("arbiter", database().uri()).set("members", members);
+    return set("arbiter", database().uri()).listMachinesInUse();
   }
 
   /** Lets the JVMs that start from now on vote. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import ledger.Entry.Kind;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +113,24 @@ class ListedMachinesIT {
     fleet.inPods().withKeys().set("members", "shop-0.shop.test:5701,shop-1.shop.test:5701");
 
     assertWaits(fleet.launch("a", first), "podManagementPolicy: Parallel");
+  }
+
+  @Test
+  void firstJvmWithAnArbiterWaitsForTheVoterThatItCannotReach() {
+    fleet.launch("old", first);
+    settle();
+    second.block(first.address(), "reject with tcp reset");
+
+    Node added = fleet.withArbiter().launch("new", second);
+    fleet.await(() -> assertThat(added.output()).contains(WAITING + first.address()));
+    // A new record alone holds a JVM back for little more than one timeout.
+    Awaitility.await()
+        .during(Duration.ofSeconds(12))
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> fleet.audit.since(0, added, "billing", Kind.STARTED).isEmpty());
+    second.unblock();
+
+    settle();
   }
 
   @Test
