@@ -8,7 +8,6 @@ import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Outcome;
 import io.vertx.core.Future;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.tracing.TracingPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -248,7 +247,7 @@ public final class ActorMesh extends MeshHandle<ActorMesh> {
   }
 
   private <T> T createProxy(
-      Class<T> type, String key, BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+      Class<T> type, String key, BiFunction<Object, DeliveryOptions, Future<Outcome>> ask) {
     return TypedProxy.create(type, TypedProxy.Origin.of(client()), mesh().givenName(), key, ask);
   }
 

@@ -124,7 +124,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
     void run() {
       Object[] arguments;
       try {
-        arguments = operation.decodeArguments(message.body(), caller);
+        arguments = operation.decodeArguments(Envelope.argumentsOf(message), caller);
       } catch (IllegalArgumentException refused) {
         observation.end(CallOutcome.REFUSED, refused);
         message.fail(BAD_ARGUMENTS, refused.getMessage());
@@ -178,7 +178,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
       }
       Object reply;
       try {
-        reply = operation.encodeResult(result, caller);
+        reply = Envelope.replyFor(message, operation.encodeResult(result, caller));
       } catch (IllegalArgumentException refused) {
         refuse(new UnsendableResult(refused.getMessage()));
         return;

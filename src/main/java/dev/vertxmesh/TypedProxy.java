@@ -10,12 +10,13 @@ import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.Payloads;
 import dev.vertxmesh.protocol.RemoteFailure;
 import dev.vertxmesh.settings.MeshSettings;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.eventbus.DeliveryOptions;
-import io.vertx.core.json.JsonArray;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -73,14 +74,14 @@ final class TypedProxy implements InvocationHandler {
   /** Null for the proxy of one rank. */
   private final String key;
 
-  private final BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask;
+  private final BiFunction<Object, DeliveryOptions, Future<Outcome>> ask;
 
   private TypedProxy(
       Class<?> type,
       Origin origin,
       String name,
       String key,
-      BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+      BiFunction<Object, DeliveryOptions, Future<Outcome>> ask) {
     this.methods = TypedInterface.of(type);
     this.exceptions = DeclaredExceptions.of(type);
     this.origin = origin;
@@ -95,7 +96,7 @@ final class TypedProxy implements InvocationHandler {
       Origin origin,
       String name,
       String key,
-      BiFunction<JsonArray, DeliveryOptions, Future<Outcome>> ask) {
+      BiFunction<Object, DeliveryOptions, Future<Outcome>> ask) {
     TypedProxy handler = new TypedProxy(type, origin, name, key, ask);
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
@@ -116,7 +117,7 @@ final class TypedProxy implements InvocationHandler {
       };
     }
     Operation operation = methods.find(method.getName());
-    JsonArray body;
+    Object body;
     try {
       body = operation.encodeArguments(arguments);
     } catch (IllegalArgumentException refused) {
@@ -128,11 +129,11 @@ final class TypedProxy implements InvocationHandler {
         : call(operation, body, options);
   }
 
-  private Future<Object> call(Operation operation, JsonArray body, DeliveryOptions options) {
+  private Future<Object> call(Operation operation, Object body, DeliveryOptions options) {
     return ask.apply(body, options).map(outcome -> decode(operation, outcome));
   }
 
-  private Future<Object> callInSpan(Operation operation, JsonArray body, DeliveryOptions options) {
+  private Future<Object> callInSpan(Operation operation, Object body, DeliveryOptions options) {
     Consumer<Throwable> span =
         MessageSpans.send(
             origin.outbox.context().owner().getOrCreateContext(),
@@ -150,9 +151,9 @@ final class TypedProxy implements InvocationHandler {
   }
 
   private Object decode(Operation operation, Outcome outcome) {
-    Answer answer = Answer.of(outcome, origin.outbox.payloads());
-    if (!answer.succeeded()) {
-      MeshException failure = answer.failure();
+    Payloads payloads = origin.outbox.payloads();
+    if (!outcome.succeeded()) {
+      MeshException failure = Answer.of(outcome, payloads).failure();
       if (outcome
           .details()
           .filter(details -> details.thrown().type().equals(UnsendableResult.class.getName()))
@@ -163,7 +164,10 @@ final class TypedProxy implements InvocationHandler {
       throw failure;
     }
     try {
-      return operation.decodeResult(answer.body());
+      return operation.decodeResult(
+          outcome.body() instanceof Payload payload
+              ? payloads.decodeTyped(payload)
+              : outcome.body());
     } catch (IllegalArgumentException refused) {
       throw codecFailure(refused, true);
     }

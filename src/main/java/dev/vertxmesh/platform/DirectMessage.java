@@ -41,7 +41,6 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
     super(address, headers, request, null, true, (EventBusImpl) context.owner().eventBus());
     this.context = context;
     this.request = request;
-    this.receivedBody = request.body();
   }
 
   /** The local consumers of an address, or null. Each change of them yields another object. */
@@ -93,7 +92,7 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
 
   @Override
   public Object body() {
-    return receivedBody;
+    return request.body();
   }
 
   /** Registers the reply address at the first call, since few handlers need it. */
@@ -114,7 +113,10 @@ public final class DirectMessage extends MessageImpl<Codecs.Wrapper, Object>
   @Override
   public void reply(Object body, DeliveryOptions options) {
     if (request.expectsReply()) {
-      accept(new Codecs.Reply(new Codecs(bus).localFor(body, options.getCodecName()), body));
+      accept(
+          body instanceof Codecs.Reply ready
+              ? ready
+              : new Codecs.Reply(new Codecs(bus).localFor(body, options.getCodecName()), body));
     }
   }
 

@@ -18,6 +18,9 @@ public final class HeapSize {
 
   /** The bytes of a body. An object of the application's own class counts as an empty one. */
   public static long of(Object body) {
+    if (body instanceof JsonText text) {
+      return (long) OBJECT + text.bytes().length;
+    }
     return body instanceof Payload payload ? payload.bytes().length() : of(body, 0);
   }
 

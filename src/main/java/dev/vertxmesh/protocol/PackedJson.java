@@ -1,13 +1,8 @@
 package dev.vertxmesh.protocol;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import io.vertx.core.json.jackson.JacksonCodec;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -37,16 +32,6 @@ final class PackedJson {
   /** Stands for a value that only Jackson can convert. */
   private static final Object NOT_PLAIN = new Object();
 
-  /** A copy and the packed form have no limit on the length of a text, so the parser has none. */
-  private static final JsonFactory PARSERS =
-      JsonFactory.builder()
-          .streamReadConstraints(
-              StreamReadConstraints.builder()
-                  .maxStringLength(Integer.MAX_VALUE)
-                  .maxNameLength(Integer.MAX_VALUE)
-                  .build())
-          .build();
-
   private PackedJson() {}
 
   /** The packed object, or its JSON text if it holds a value that only Jackson can convert. */
@@ -58,17 +43,7 @@ final class PackedJson {
   static JsonObject unpack(Buffer bytes) {
     return bytes.getByte(0) == OBJECT
         ? new JsonObject(readObject(ByteBuffer.wrap(bytes.getBytes()).position(1)))
-        : (JsonObject) parse(bytes, 0);
-  }
-
-  /** Parses the JSON text that begins at {@code offset}. */
-  static Object parse(Buffer bytes, int offset) {
-    try {
-      return JacksonCodec.fromParser(
-          PARSERS.createParser(bytes.getBytes(offset, bytes.length())), Object.class);
-    } catch (IOException malformed) {
-      throw new DecodeException(malformed.getMessage(), malformed);
-    }
+        : (JsonObject) new JsonText(bytes.getBytes()).parse();
   }
 
   /** What packing and unpacking would give; empty if that needs Jackson. */

@@ -54,7 +54,9 @@ public final class Payloads {
    * @throws IllegalArgumentException if there is no such codec, or a built-in one fails
    */
   public Payload encode(Object body, String codecName) {
-    if (codecs == null) {
+    if (body instanceof JsonText text) {
+      return codecs == null ? encode(text.parse(), null) : payloadOf(text);
+    } else if (codecs == null) {
       return new Payload(
           Payload.USER_CODEC,
           "",
@@ -80,6 +82,17 @@ public final class Payloads {
     }
   }
 
+  private static Payload payloadOf(JsonText text) {
+    byte[] bytes = text.bytes();
+    Buffer framed =
+        Buffer.buffer(Integer.BYTES + bytes.length).appendInt(bytes.length).appendBytes(bytes);
+    return new Payload(Codecs.JSON_ARRAY, "", framed, Optional.empty());
+  }
+
+  private static JsonText textOf(Payload payload) {
+    return new JsonText(payload.bytes().getBytes(Integer.BYTES, payload.bytes().length()));
+  }
+
   /**
    * As {@link #encode}, for one receiver in this Vert.x instance. A body of a common type is only
    * copied, to the value that decoding would give.
@@ -94,6 +107,7 @@ public final class Payloads {
       Optional<JsonArray> copy = PackedJson.copy(array);
       return copy.isPresent() ? copy.get() : encode(body, null);
     } else if (body == null
+        || body instanceof JsonText
         || body instanceof String
         || body instanceof Integer
         || body instanceof Long) {
@@ -104,7 +118,7 @@ public final class Payloads {
 
   /** Encodes a reply for a sender on another node. */
   public Payload encodeReply(Codecs.Reply reply) {
-    if (reply.codec().systemCodecID() == Payload.USER_CODEC) {
+    if (reply.codec() != null && reply.codec().systemCodecID() == Payload.USER_CODEC) {
       return new Payload(
           Payload.USER_CODEC,
           reply.codec().name(),
@@ -211,7 +225,7 @@ public final class Payloads {
         return TRANSFORM.invoke(codec, payload.original().get());
       }
       if (id == Codecs.JSON_ARRAY) {
-        return PackedJson.parse(payload.bytes(), Integer.BYTES);
+        return textOf(payload).parse();
       }
       return id == Codecs.JSON_OBJECT
           ? PackedJson.unpack(payload.bytes())
@@ -219,6 +233,13 @@ public final class Payloads {
     } catch (Throwable failure) {
       throw codecFailed(codec, failure);
     }
+  }
+
+  /** As {@link #decode}, for a typed call, which reads a {@link JsonText} without a tree. */
+  public Object decodeTyped(Payload payload) {
+    return codecs != null && payload.codecId() == Codecs.JSON_ARRAY
+        ? textOf(payload)
+        : decode(payload);
   }
 
   /** The copy of {@code body} that a local consumer would get. */

@@ -898,6 +898,10 @@ class OnDemandTest {
         .isEqualTo(FailureKind.NO_CONSUMER);
     assertThat(failureOf(counter("").increment())).hasMessageContaining("1 to 256 characters");
     assertThat(failureOf(counter("x".repeat(257)).increment()).code()).isEqualTo(400);
+    assertThat(failureOf(counter("a𝄞".substring(0, 2)).increment()))
+        .hasMessageContaining("valid Unicode");
+    assertThat(failureOf(mute.ask("a𝄞", "?", String.class)).kind())
+        .isEqualTo(FailureKind.NO_CONSUMER);
     assertThat(failureOf(mesh.proxy(name, Counter.class).increment()).code()).isEqualTo(400);
     assertThat(failureOf(mesh.findActors(name).await().ask(0, "?"))).hasMessageContaining("by id");
     assertThatThrownBy(() -> mesh.spread(name, 256, () -> new Tally("")).await())

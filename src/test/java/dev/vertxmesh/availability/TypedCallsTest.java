@@ -367,8 +367,7 @@ public interface Beans {
     TypedInterface beans = TypedInterface.of(module.loadClass("shown.Beans"));
     Object bean = beans.find("bean").decodeResult(JsonObject.of("count", 4));
     Object hiding = module.loadClass("shown.Beans$Hiding").getConstructor().newInstance();
-    assertThat(beans.find("bean").encodeResult(bean, Peer.PROXY))
-        .isEqualTo(JsonObject.of("count", 4));
+    assertThat(beans.find("bean").encodeResult(bean, Peer.PROXY)).hasToString("{\"count\":4}");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> beans.find("hiding").encodeResult(hiding, Peer.PROXY))
         .withMessageContainingAll("the field version", "opens shown;");

@@ -45,7 +45,7 @@ public final class SixCalls {
 
   /** The interface of a typed call. */
   public interface Greeter {
-    Future<String> greet(String name);
+    Future<List<String>> greet(List<String> names);
   }
 
   private record Replica(List<ActorMesh> meshes, KeyedMesh keys, Future<Void> jobRan) {}
@@ -100,7 +100,7 @@ public final class SixCalls {
 
     ActorMesh greeter = get(mesh.supervise("greeter", Greeting::new));
     get(greeter.running());
-    expect(get(greeter.proxy(Greeter.class).greet("Ada")), "Hello, Ada");
+    expect(get(greeter.proxy(Greeter.class).greet(List.of("Ada"))).get(0), "Hello, Ada");
   }
 
   /** Vert.x would keep each instance that has failed to start, and its context. */
@@ -227,7 +227,7 @@ public final class SixCalls {
     @Override
     public Future<?> start() {
       return MeshContext.of(context)
-          .serve(Greeter.class, name -> Future.succeededFuture("Hello, " + name));
+          .serve(Greeter.class, names -> Future.succeededFuture(List.of("Hello, " + names.get(0))));
     }
   }
 }

@@ -3,10 +3,13 @@ package dev.vertxmesh.proc.delivery;
 import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.platform.Codecs;
+import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.FailureDetails;
 import dev.vertxmesh.protocol.HeapSize;
+import dev.vertxmesh.protocol.JsonText;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
+import dev.vertxmesh.protocol.Payloads;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.LinkedHashMap;
@@ -104,6 +107,22 @@ abstract class Delivery {
 
   final List<Map.Entry<String, String>> headers() {
     return headers;
+  }
+
+  /** Decodes a body for one actor. That of a typed proxy stays a {@link JsonText}. */
+  final Object decode(Payloads payloads, Payload body) {
+    return hasHeader(Headers.ACTION) && !hasHeader(Headers.UNTYPED)
+        ? payloads.decodeTyped(body)
+        : payloads.decode(body);
+  }
+
+  private boolean hasHeader(String name) {
+    for (Map.Entry<String, String> header : headers) {
+      if (header.getKey().equals(name)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns {@link #body}, and measures the first copy. */

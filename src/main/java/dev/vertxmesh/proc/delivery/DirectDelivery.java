@@ -31,7 +31,7 @@ final class DirectDelivery extends Delivery {
 
   @Override
   Object body() {
-    return body instanceof Payload payload ? payloads.decode(payload) : body;
+    return body instanceof Payload payload ? decode(payloads, payload) : body;
   }
 
   @Override

@@ -10,6 +10,7 @@ import dev.vertxmesh.proc.lifecycle.InboxMessage;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.JsonText;
 import dev.vertxmesh.protocol.LifecycleMessages.MovedCast;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.Payload;
@@ -31,7 +32,10 @@ import java.util.concurrent.TimeUnit;
 public final class Envelope extends InboxMessage implements LocalMessage.Request {
 
   private final Inbox inbox;
-  private final Object body;
+
+  /** A {@link JsonText} is replaced by its tree once somebody asks for that. */
+  private volatile Object body;
+
   private final List<Map.Entry<String, String>> headers;
   private final long bytes;
   private final String sender;
@@ -138,6 +142,27 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     }
   }
 
+  /** The body of a typed call, which is a {@link JsonText} unless somebody has looked at it. */
+  public static Object argumentsOf(Message<?> message) {
+    Envelope envelope = ofDirectAsk(message);
+    return envelope == null ? message.body() : envelope.body;
+  }
+
+  /**
+   * The reply to a typed call. A {@link JsonText} becomes a tree if the event bus has to carry it.
+   */
+  public static Object replyFor(Message<?> message, Object result) {
+    if (!(result instanceof JsonText text)) {
+      return result;
+    }
+    return ofDirectAsk(message) == null ? text.parse() : new Codecs.Reply(null, text);
+  }
+
+  private static Envelope ofDirectAsk(Message<?> message) {
+    Envelope envelope = ofAsk(message);
+    return envelope == null || envelope.message == null ? null : envelope;
+  }
+
   private static Envelope ofAsk(Message<?> message) {
     Envelope envelope = message instanceof Holder holder ? holder.envelope() : of(message);
     return envelope == null || envelope.isCast() ? null : envelope;
@@ -166,13 +191,21 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
 
   @Override
   public Object body() {
+    if (body instanceof JsonText text) {
+      try {
+        body = text.parse();
+      } catch (IllegalArgumentException malformed) {
+        // The event bus must still deliver it, so that its consumer refuses it.
+        body = text.toString();
+      }
+    }
     return body;
   }
 
   /** Without the capability, a tracked consumer can find the envelope only in the body. */
   @Override
   public Object delivered() {
-    return Capability.CODECS.isAvailable() || !inbox.isTracked() ? body : this;
+    return Capability.CODECS.isAvailable() || !inbox.isTracked() ? body() : this;
   }
 
   /** A copy of the headers; null if there are none. */

@@ -425,7 +425,7 @@ public final class InboundLinks {
 
     @Override
     Object body() {
-      return payloads.decode(body);
+      return decode(payloads, body);
     }
 
     @Override

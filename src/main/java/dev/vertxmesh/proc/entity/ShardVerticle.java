@@ -141,13 +141,12 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
           .formatted(host.name());
     }
     if (id.isEmpty() || id.codePointCount(0, id.length()) > EntityMessages.MAX_ID_LENGTH) {
-      return "an id of '%s' must have from 1 to %s characters"
+      return "an id of '%s' must have from 1 to %s characters of valid Unicode"
           .formatted(host.name(), EntityMessages.MAX_ID_LENGTH);
     }
     return EntityMessages.shardOf(id) == address.rank()
         ? null
-        : "%s does not belong to shard %s: send it by its id, which must be valid Unicode"
-            .formatted(nameOf(id), address.rank());
+        : "%s does not belong to shard %s: send it by its id".formatted(nameOf(id), address.rank());
   }
 
   EntityHost host() {

@@ -13,18 +13,19 @@ final class Assignments {
 
   private record Assignment(Object bean, Slot slot, Object value, boolean isArgument) {
 
-    void apply() {
+    /** Returns whether the field had the value already. */
+    boolean apply() {
       Object own = slot.get(bean);
-      if (own != value && !keeps(own)) {
+      boolean isSame =
+          own == value || (slot.field().getRawType().isPrimitive() && own.equals(value));
+      if (!isSame && !keeps(own)) {
         slot.field().setValue(bean, value);
       }
+      return isSame;
     }
 
     /** A collection that has the same elements stays, because it may be sorted or thread-safe. */
     private boolean keeps(Object own) {
-      if (slot.field().getRawType().isPrimitive() && own.equals(value)) {
-        return true;
-      }
       return (slot.field().getType().isContainerType() && Likeness.areAlike(bean, own, value))
           || (isArgument && !slot.isHidden() && !slot.holdsBeans() && isShown());
     }
@@ -91,13 +92,14 @@ final class Assignments {
   }
 
   /**
-   * Sets a field now, and at the end.
+   * Sets a field now, and at the end unless nothing can change it.
    *
    * @param isArgument whether a setter or a constructor has got the value
    */
   static void assign(Object bean, Slot slot, Object value, boolean isArgument) {
     Assignment assignment = new Assignment(bean, slot, value, isArgument);
-    assignment.apply();
-    CURRENT.get().all.add(assignment);
+    if (!assignment.apply() || !slot.isFinal()) {
+      CURRENT.get().all.add(assignment);
+    }
   }
 }

@@ -102,7 +102,7 @@ record DataObjectClass(Method toJson, Constructor<?> fromJson, boolean isBean) {
       if (isReadable && !parser.isExpectedStartArrayToken()) {
         return super.deserialize(parser, context);
       }
-      return JsonTokens.read(parser) instanceof JsonArray array
+      return JsonTokens.wrap(context.readValue(parser, Object.class)) instanceof JsonArray array
               && array.size() == 1
               && array.getValue(0) instanceof JsonObject json
           ? fromJson.apply(json)

@@ -98,8 +98,7 @@ final class ExceptionConverter {
     JsonObject fields = new JsonObject();
     for (Part part : parts) {
       if (part.json() != null) {
-        fields.put(
-            part.name(), masked(part.json().encode(part.of(exception), Peer.PROXY), secrets));
+        fields.put(part.name(), masked(part.json().encode(part.of(exception)).parse(), secrets));
       }
     }
     String message = exception.getMessage();

@@ -40,13 +40,7 @@ class FieldWriter extends BeanPropertyWriter {
   /** The attribute of a copy that shows what a receiver fills by itself. It checks no field. */
   static final Object TRIAL = new Object();
 
-  static final String ENDLESS =
-      "it has a cycle, or too many levels: make the field that leads back transient, or add @JsonBackReference or @JsonIdentityInfo";
-
   private static final long serialVersionUID = 1L;
-
-  /** The parsers of Vert.x accept 1,000 levels, of which the array of arguments takes one. */
-  private static final int MAX_DEPTH = 999;
 
   final transient Owner owner;
 
@@ -94,7 +88,7 @@ class FieldWriter extends BeanPropertyWriter {
       writeNull(tokens, typed);
       return;
     }
-    Object value = checked(bean, given, tokens, typed);
+    Object value = checked(bean, given, typed);
     SerializerProvider provider = isUntyped ? owner.plainJson().get() : typed;
     JsonSerializer<Object> writer = writerOf(value, provider);
     if (!isSuppressed(value, writer, provider)) {
@@ -117,11 +111,7 @@ class FieldWriter extends BeanPropertyWriter {
     }
   }
 
-  private Object checked(
-      Object bean, Object given, JsonGenerator tokens, SerializerProvider provider) {
-    if (tokens.getOutputContext().getNestingDepth() > MAX_DEPTH) {
-      throw new IllegalArgumentException(ENDLESS);
-    }
+  private Object checked(Object bean, Object given, SerializerProvider provider) {
     Object value = mayBeProxy ? GeneratedProxies.unwrap(given) : given;
     if (check != Losses.NONE) {
       check.accept(value);

@@ -1,14 +1,19 @@
 package dev.vertxmesh.application.client.typed;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.util.TokenBuffer;
-import io.vertx.core.buffer.Buffer;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.ser.std.NumberSerializer;
+import dev.vertxmesh.protocol.JsonText;
+import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,107 +22,82 @@ final class JsonTokens {
 
   private JsonTokens() {}
 
-  /**
-   * Reads the value that begins at the current token. After the name of a subtype, that is a later
-   * token of an object.
-   */
-  static Object read(JsonParser parser) throws IOException {
-    switch (parser.currentToken()) {
-      case START_OBJECT, FIELD_NAME, END_OBJECT -> {
-        JsonObject object = new JsonObject();
-        if (parser.isExpectedStartObjectToken()) {
-          parser.nextToken();
-        }
-        for (; !parser.hasToken(JsonToken.END_OBJECT); parser.nextToken()) {
-          String field = parser.currentName();
-          parser.nextToken();
-          object.put(field, read(parser));
-        }
-        return object;
-      }
-      case START_ARRAY -> {
-        JsonArray array = new JsonArray();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          array.add(read(parser));
-        }
-        return array;
-      }
-      default -> {
-        return readScalar(parser);
-      }
-    }
+  /** Turns what Jackson has read as an {@code Object} into a value of Vert.x's JSON. */
+  static Object wrap(Object plain) {
+    // JSON has no number for infinity and NaN.
+    return plain instanceof Number number && !Double.isFinite(number.doubleValue())
+        ? number.toString()
+        : new JsonArray(Collections.singletonList(plain)).getValue(0);
   }
 
-  private static Object readScalar(JsonParser parser) throws IOException {
-    return switch (parser.currentToken()) {
-      case VALUE_NULL -> null;
-      case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-      case VALUE_NUMBER_INT -> parser.getNumberValue();
-      case VALUE_NUMBER_FLOAT -> fraction(parser.getNumberValue());
-      case VALUE_EMBEDDED_OBJECT ->
-          parser.getEmbeddedObject() instanceof byte[] bytes
-              ? toBase64(bytes)
-              : parser.getEmbeddedObject();
-      default -> parser.getText();
-    };
-  }
-
-  /** JSON has no number for infinity and NaN. */
-  private static Object fraction(Number number) {
-    return Double.isFinite(number.doubleValue()) ? number : number.toString();
-  }
-
-  /** Writes the tokens that the receiver of {@code json} gets. */
-  static void write(TokenBuffer tokens, Object json) throws IOException {
+  /** Writes a value of Vert.x's JSON. What is not plain JSON is left to the codec of Vert.x. */
+  static void write(JsonGenerator tokens, Object json) throws IOException {
     if (json instanceof String text) {
       tokens.writeString(text);
-    } else if (json instanceof Integer small) {
-      tokens.writeNumber(small.intValue());
-    } else if (json instanceof Long whole) {
-      tokens.writeNumber(whole.longValue());
-    } else if (json instanceof Double fraction) {
-      tokens.writeNumber(fraction.doubleValue());
-    } else if (json instanceof JsonObject object) {
-      tokens.writeStartObject();
-      for (Map.Entry<String, Object> field : object.getMap().entrySet()) {
-        tokens.writeFieldName(field.getKey());
-        write(
-            tokens,
-            isUnwrapped(field.getValue()) ? field.getValue() : object.getValue(field.getKey()));
-      }
-      tokens.writeEndObject();
-    } else if (json instanceof JsonArray array) {
-      tokens.writeStartArray();
-      for (int index = 0; index < array.size(); index++) {
-        write(tokens, get(array, index));
-      }
-      tokens.writeEndArray();
+    } else if (json instanceof Number number) {
+      NumberSerializer.instance.serialize(number, tokens, null);
     } else if (json instanceof Boolean flag) {
       tokens.writeBoolean(flag);
-    } else if (json instanceof Buffer bytes) {
-      tokens.writeBinary(bytes.getBytes());
+    } else if (json == null) {
+      tokens.writeNull();
+    } else if (json instanceof JsonObject object) {
+      write(tokens, object.getMap());
+    } else if (json instanceof JsonArray array) {
+      write(tokens, array.getList());
+    } else if (json instanceof Map<?, ?> map && hasTextKeys(map)) {
+      tokens.writeStartObject();
+      for (Map.Entry<?, ?> field : map.entrySet()) {
+        tokens.writeFieldName((String) field.getKey());
+        write(tokens, field.getValue());
+      }
+      tokens.writeEndObject();
+    } else if (json instanceof List<?> list) {
+      tokens.writeStartArray();
+      for (Object item : list) {
+        write(tokens, item);
+      }
+      tokens.writeEndArray();
     } else {
-      tokens.writeObject(json);
+      try (JsonParser other = new JsonText(Json.encodeToBuffer(json).getBytes()).parser()) {
+        while (other.nextToken() != null) {
+          tokens.copyCurrentEventExact(other);
+        }
+      }
     }
   }
 
-  /** As {@link JsonObject#getValue}, which is slow to find that a value needs no wrapper. */
-  static Object get(JsonObject object, String field) {
-    Object raw = object.getMap().get(field);
-    return isUnwrapped(raw) ? raw : object.getValue(field);
+  private static boolean hasTextKeys(Map<?, ?> map) {
+    for (Object key : map.keySet()) {
+      if (!(key instanceof String)) {
+        return false;
+      }
+    }
+    return true;
   }
 
-  static Object get(JsonArray array, int index) {
-    Object raw = array.getList().get(index);
-    return isUnwrapped(raw) ? raw : array.getValue(index);
-  }
+  /** Refuses a fraction that has more digits than the double as which it would be read. */
+  static final class ExactNumbers extends JsonGeneratorDelegate {
 
-  private static boolean isUnwrapped(Object raw) {
-    return raw instanceof String
-        || raw instanceof Number
-        || raw instanceof Boolean
-        || raw instanceof JsonObject
-        || raw instanceof JsonArray;
+    ExactNumbers(JsonGenerator tokens) {
+      super(tokens, false);
+    }
+
+    @Override
+    public void writeNumber(String number) throws IOException {
+      writeNumber(new BigDecimal(number));
+    }
+
+    @Override
+    public void writeNumber(BigDecimal number) throws IOException {
+      if (number != null
+          && number.scale() != 0
+          && (Double.isInfinite(number.doubleValue())
+              || BigDecimal.valueOf(number.doubleValue()).compareTo(number) != 0)) {
+        throw new IllegalArgumentException(
+            "a number would lose digits as a double: declare a BigDecimal, send its toString(), or round it");
+      }
+      super.writeNumber(number);
+    }
   }
 
   /** Whether a value consists only of the JDK's own values, within so many levels. */

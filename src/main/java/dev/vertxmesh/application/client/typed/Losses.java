@@ -9,25 +9,39 @@ import com.fasterxml.jackson.databind.introspect.AnnotatedField;
 import com.fasterxml.jackson.databind.type.ResolvedRecursiveType;
 import dev.vertxmesh.platform.ApplicationTypes;
 import java.io.IOException;
+import java.io.Serializable;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.net.URI;
+import java.net.URL;
+import java.nio.ByteBuffer;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.xml.datatype.XMLGregorianCalendar;
+import org.w3c.dom.Node;
 
 /**
  * Refuses a value that has more than its declared type can carry: a subclass, an order, or the
@@ -42,6 +56,26 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
 
   private static final Method COMPARE =
       ValueClasses.method(Comparator.class, "compare", Object.class, Object.class).orElseThrow();
+
+  /** The classes of the JDK that need no trial, beside those of text, numbers and time. */
+  private static final Set<Class<?>> LISTED =
+      Set.of(
+          Object.class,
+          Serializable.class,
+          Void.class,
+          Boolean.class,
+          Character.class,
+          AtomicBoolean.class,
+          OptionalInt.class,
+          OptionalLong.class,
+          OptionalDouble.class,
+          UUID.class,
+          Date.class,
+          Timestamp.class,
+          URI.class,
+          URL.class,
+          ByteBuffer.class,
+          StackTraceElement.class);
 
   /** The check of the values of a type, which ends at the properties of beans. */
   Consumer<Object> checkOf(JavaType type) {
@@ -90,18 +124,50 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
 
   /** The state of the JDK's classes cannot be inspected, so only a copy shows what is lost. */
   private Consumer<Object> copyCheck(JavaType type) {
-    if (JdkValues.isListed(type.getRawClass())
+    if (isListed(type.getRawClass())
         || ValueClasses.hasJacksonAnnotations(type.getRawClass())
         || layouts.losesAllState(type)) {
       return NONE;
     }
     return value -> {
-      if (!JdkValues.isIntact(value, copier.apply(type, value))) {
+      if (!isIntact(value, copier.apply(type, value))) {
         throw new IllegalArgumentException(
             "this %s would arrive changed: send its text, a type of java.time, or its data in a record"
                 .formatted(value.getClass().getTypeName()));
       }
     };
+  }
+
+  private static boolean isListed(Class<?> type) {
+    return type.isPrimitive()
+        || LISTED.contains(type)
+        || TypedModule.TIME_TYPES.containsKey(type)
+        || (ValueClasses.isOfJdk(type)
+            && Stream.of(CharSequence.class, Number.class, Node.class)
+                .anyMatch(base -> base.isAssignableFrom(type)));
+  }
+
+  /** Patterns and exceptions have no {@code equals}, and that of JAXB's time ignores its zone. */
+  private static boolean isIntact(Object value, Object copy) {
+    if (copy == null || copy.getClass() != value.getClass()) {
+      return false;
+    } else if (value instanceof Pattern pattern) {
+      return pattern.flags() == ((Pattern) copy).flags();
+    } else if (value instanceof Throwable thrown) {
+      return !hidesState(thrown) && value.toString().equals(copy.toString());
+    }
+    return value.equals(copy)
+        && (!(value instanceof XMLGregorianCalendar time)
+            || time.getTimezone() == ((XMLGregorianCalendar) copy).getTimezone());
+  }
+
+  /** Whether it has suppressed others, or has a field of the JDK, as {@code SQLException} has. */
+  private static boolean hidesState(Throwable exception) {
+    return exception.getSuppressed().length > 0
+        || ValueClasses.hierarchy(ValueClasses.jdkSuperclass(exception.getClass()))
+            .takeWhile(type -> type != Throwable.class)
+            .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
+            .anyMatch(field -> !Modifier.isStatic(field.getModifiers()));
   }
 
   private Consumer<Object> subclassCheck(JavaType type) {
@@ -153,7 +219,7 @@ record Losses(Layouts layouts, BiFunction<JavaType, Object, Object> copier) {
   private Consumer<Object> keyCheck(JavaType key) {
     Class<?> raw = key.getRawClass();
     if ((raw.isInterface() && ValueClasses.isOfJdk(raw))
-        || JdkValues.isListed(raw)
+        || isListed(raw)
         || raw.isEnum()
         || ValueClasses.hasJacksonAnnotations(raw)
         || !ValueClasses.hasOwnText(raw)) {

@@ -33,11 +33,6 @@ record RecordState(Constructor<?> canonical, List<Method> accessors, List<Field>
         .map(canonical -> new RecordState(canonical, accessors, fields));
   }
 
-  /** What its accessors return. */
-  Object[] shown(Object record) {
-    return ValueClasses.call(() -> read(record, false));
-  }
-
   /**
    * The values of its fields, or those of its accessors if they undo what the constructor does.
    *

@@ -25,7 +25,6 @@ import java.lang.reflect.AccessibleObject;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -149,13 +148,10 @@ final class RenamedFields extends BeanDeserializerModifier {
       if (!parser.isExpectedStartObjectToken() && !parser.hasToken(JsonToken.FIELD_NAME)) {
         return bean.deserialize(parser, context);
       }
-      Watcher fields = new Watcher(parser, bean);
-      Object value = bean.deserialize(fields, context);
-      if (parser instanceof Watcher outer) {
-        outer.depth--;
-      }
-      if (fields.others != null && value != null && !fields.primitives.containsAll(primitives)) {
-        check(fields, value, context);
+      Watcher sent = new Watcher(parser, primitives);
+      Object value = bean.deserialize(sent, context);
+      if (sent.inOrder < primitives.size() && value != null) {
+        check(sent, value, context);
       }
       return value;
     }
@@ -165,14 +161,16 @@ final class RenamedFields extends BeanDeserializerModifier {
       if (names == null) {
         names = namesOf(value.getClass(), context);
       }
-      for (String primitive : primitives) {
-        if (!sent.primitives.contains(primitive)
-            && (peer == Peer.JSON || names.written().contains(primitive))) {
-          for (Map.Entry<String, String> other : sent.others.entrySet()) {
-            if (!isKnown(other.getKey(), other.getValue(), value)) {
-              context.reportInputMismatch(this, "%s", describe(other.getKey(), primitive));
-            }
-          }
+      List<String> missing = new ArrayList<>(primitives.subList(sent.inOrder, primitives.size()));
+      missing.removeIf(name -> peer == Peer.PROXY && !names.written().contains(name));
+      for (Sent field = sent.others; field != null; field = field.earlier()) {
+        SettableBeanProperty property = bean.findProperty(field.name());
+        missing.remove(property == null ? null : property.getName());
+      }
+      for (Sent field = sent.others; field != null && !missing.isEmpty(); field = field.earlier()) {
+        if (bean.findProperty(field.name()) == null
+            && !isKnown(field.name(), field.text(), value)) {
+          context.reportInputMismatch(this, "%s", describe(field.name(), missing.get(0)));
         }
       }
     }
@@ -186,52 +184,45 @@ final class RenamedFields extends BeanDeserializerModifier {
     }
   }
 
+  /** A field of an object. It has a text if it is a number or a boolean. */
+  private record Sent(String name, String text, Sent earlier) {}
+
   /** Notes the fields of one object while Jackson reads it. */
   private static final class Watcher extends JsonParserDelegate {
 
-    private final BeanDeserializerBase bean;
-    private final List<String> primitives = new ArrayList<>();
+    private final List<String> primitives;
 
-    /** The first token of each field that is not read; null if there is none. */
-    private Map<String, String> others;
+    /** How many of the primitives have come in their usual order. */
+    private int inOrder;
 
-    private String awaitsValue;
+    private Sent others;
     private int depth;
 
-    /** An enclosing watcher need not see the tokens of this object. */
-    Watcher(JsonParser parser, BeanDeserializerBase bean) throws IOException {
-      super(parser instanceof Watcher outer ? outer.delegate : parser);
-      this.bean = bean;
-      if (parser.hasToken(JsonToken.FIELD_NAME)) {
-        onName();
+    Watcher(JsonParser parser, List<String> primitives) {
+      super(parser);
+      this.primitives = primitives;
+      if (parser instanceof Watcher outer) {
+        // It sees no further token of this object, not even its end.
+        outer.depth--;
+        delegate = outer.delegate;
       }
     }
 
     @Override
     public JsonToken nextToken() throws IOException {
+      String name =
+          depth == 0 && delegate.hasToken(JsonToken.FIELD_NAME) ? delegate.currentName() : null;
       JsonToken token = delegate.nextToken();
-      if (awaitsValue != null) {
-        others = others == null ? new LinkedHashMap<>() : others;
-        others.put(awaitsValue, delegate.getText());
-        awaitsValue = null;
+      if (name != null && inOrder < primitives.size()) {
+        if (name.equals(primitives.get(inOrder))) {
+          inOrder++;
+        } else {
+          others =
+              new Sent(name, token.isNumeric() || token.isBoolean() ? getText() : null, others);
+        }
       }
-      if (token == JsonToken.FIELD_NAME && depth == 0) {
-        onName();
-      } else if (token == JsonToken.START_OBJECT) {
-        depth++;
-      } else if (token == JsonToken.END_OBJECT) {
-        depth--;
-      }
+      depth += token == JsonToken.START_OBJECT ? 1 : token == JsonToken.END_OBJECT ? -1 : 0;
       return token;
-    }
-
-    private void onName() throws IOException {
-      SettableBeanProperty property = bean.findProperty(delegate.currentName());
-      if (property == null) {
-        awaitsValue = delegate.currentName();
-      } else if (property.getType().isPrimitive()) {
-        primitives.add(property.getName());
-      }
     }
 
     @Override

@@ -157,12 +157,15 @@ final class StateReaders extends BeanDeserializerModifier {
 
     private static final long serialVersionUID = 1L;
 
-    private final transient Map<Integer, Slot> parameters;
+    /** The field of each parameter, or null. */
+    private final transient Slot[] parameters;
+
     private final transient Optional<Constructor<?>> bare;
 
     Creator(ValueInstantiator own, Map<Integer, Slot> parameters, Optional<Constructor<?>> bare) {
       super(own);
-      this.parameters = parameters;
+      this.parameters = new Slot[parameters.keySet().stream().reduce(-1, Math::max) + 1];
+      parameters.forEach((index, slot) -> this.parameters[index] = slot);
       this.bare = bare;
     }
 
@@ -189,8 +192,8 @@ final class StateReaders extends BeanDeserializerModifier {
       }
       Object[] arguments = sent.getParameters(properties);
       Object bean = createFromObjectWith(context, arguments);
-      for (int index = 0; index < isSent.length; index++) {
-        Slot slot = parameters.get(index);
+      for (int index = 0; index < parameters.length; index++) {
+        Slot slot = parameters[index];
         if (slot != null && isSent[index]) {
           Assignments.assign(bean, slot, arguments[index], true);
         }

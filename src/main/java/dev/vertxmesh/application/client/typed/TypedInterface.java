@@ -1,10 +1,15 @@
 package dev.vertxmesh.application.client.typed;
 
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.vertxmesh.platform.ApplicationTypes;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.JsonText;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -42,11 +47,13 @@ public final class TypedInterface {
 
     private final Method method;
     private final String name;
+    private final TypedValues values;
     private final List<TypedValues.Converter> parameters = new ArrayList<>();
     private final TypedValues.Converter result;
 
     private Operation(Class<?> type, Method method, TypedValues values) {
       this.method = method;
+      this.values = values;
       this.name = type.getSimpleName() + "." + method.getName();
       if (method.getReturnType() != Future.class) {
         throw new IllegalArgumentException(
@@ -87,44 +94,74 @@ public final class TypedInterface {
       return method;
     }
 
-    /** Encodes the arguments of a proxy, which are null if there are none. */
-    public JsonArray encodeArguments(Object[] arguments) {
+    /**
+     * Encodes the arguments of a proxy, which are null if there are none.
+     *
+     * @return a {@link JsonText}, or a {@link JsonArray} if no argument needs a conversion
+     */
+    public Object encodeArguments(Object[] arguments) {
       if (result.check().isHopeless()) {
         String problem = result.check().problem().orElseThrow();
         throw new IllegalArgumentException(name + " cannot return its result: " + problem);
       }
-      List<Object> body = new ArrayList<>(parameters.size());
-      for (int index = 0; index < parameters.size(); index++) {
+      int plain = 0;
+      while (plain < parameters.size() && parameters.get(plain).isPlain(arguments[plain])) {
+        plain++;
+      }
+      if (plain == parameters.size()) {
+        return plain == 0 ? new JsonArray() : JsonArray.of(arguments);
+      }
+      JsonText[] body = new JsonText[parameters.size()];
+      for (int index = 0; index < body.length; index++) {
         try {
-          body.add(parameters.get(index).encodeArgument(arguments[index]));
+          body[index] = parameters.get(index).encodeArgument(arguments[index]);
         } catch (IllegalArgumentException refused) {
           throw failure("argument " + (index + 1), "encoded", refused);
         }
       }
-      return new JsonArray(body);
+      return JsonText.arrayOf(body);
     }
 
     public Object[] decodeArguments(Object body, Peer caller) {
-      if (!((body == null ? new JsonArray() : body) instanceof JsonArray array)
-          || array.size() != parameters.size()) {
-        throw new IllegalArgumentException(
-            "the body for %s must be a JSON array of length %s, with its arguments"
-                .formatted(name, parameters.size()));
-      }
+      Object array = body == null ? new JsonArray() : body;
+      return values.parse(array, caller, parser -> readArguments(parser, caller));
+    }
+
+    private Object[] readArguments(JsonParser parser, Peer caller) throws IOException {
       Object[] arguments = new Object[parameters.size()];
+      if (!parser.isExpectedStartArrayToken()) {
+        throw wrongBody();
+      }
+      JsonStreamContext array = parser.getParsingContext();
       for (int index = 0; index < arguments.length; index++) {
+        if (parser.nextToken() == JsonToken.END_ARRAY) {
+          throw wrongBody();
+        }
         try {
-          arguments[index] = parameters.get(index).decode(array.getValue(index), caller);
+          arguments[index] = parameters.get(index).decodeAt(parser, caller);
         } catch (IllegalArgumentException refused) {
           throw failure("argument " + (index + 1), "decoded", refused);
         }
+        // A deserializer of the application need not read its value to the end.
+        while (parser.getParsingContext() != array && !parser.getParsingContext().inRoot()) {
+          parser.nextToken();
+        }
+      }
+      if (parser.nextToken() != JsonToken.END_ARRAY) {
+        throw wrongBody();
       }
       return arguments;
     }
 
+    private IllegalArgumentException wrongBody() {
+      return new IllegalArgumentException(
+          "the body for %s must be a JSON array of length %s, with its arguments"
+              .formatted(name, parameters.size()));
+    }
+
     public Object encodeResult(Object value, Peer caller) {
       try {
-        return result.encode(value, caller);
+        return result.encodeResult(value, caller);
       } catch (IllegalArgumentException refused) {
         throw failure("the result", "encoded", refused);
       }

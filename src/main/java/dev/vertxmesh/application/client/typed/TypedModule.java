@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.module.SimpleDeserializers;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.Serializers;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import com.fasterxml.jackson.databind.util.TokenBuffer;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -268,10 +269,12 @@ final class TypedModule extends SimpleModule {
     public void serialize(Object value, JsonGenerator tokens, SerializerProvider provider)
         throws IOException {
       Object json = replace.apply(value);
-      if (json instanceof JsonObject || json instanceof JsonArray) {
+      if (!(json instanceof JsonObject || json instanceof JsonArray)) {
+        provider.defaultSerializeValue(json, tokens);
+      } else if (tokens instanceof TokenBuffer) {
         tokens.writeEmbeddedObject(json);
       } else {
-        provider.defaultSerializeValue(json, tokens);
+        JsonTokens.write(tokens, json);
       }
     }
 
@@ -301,7 +304,10 @@ final class TypedModule extends SimpleModule {
     @Override
     public T deserialize(JsonParser parser, DeserializationContext context) throws IOException {
       JsonToken first = parser.currentToken();
-      Object value = JsonTokens.read(parser);
+      Object value =
+          first == JsonToken.VALUE_STRING
+              ? parser.getText()
+              : JsonTokens.wrap(context.readValue(parser, Object.class));
       if (!json.isInstance(value)) {
         return context.reportInputMismatch(
             type, "%s cannot be read from %s", type.getSimpleName(), first);

@@ -1,7 +1,13 @@
 package dev.vertxmesh.application.client.typed;
 
 import com.fasterxml.jackson.core.Base64Variants;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamWriteConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -11,13 +17,19 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
+import dev.vertxmesh.protocol.JsonText;
+import io.vertx.core.json.EncodeException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
+import java.math.BigInteger;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -29,12 +41,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the arguments and results of one interface to and from the values of Vert.x's JSON,
- * without writing text. It does not use the JSON codec of Vert.x, so the result is the same on
- * Jackson 2 and 3. Its caches go with the interface, and so keep no class loader alive.
- *
- * <p>The class of a value and the {@link Peer} decide how it travels: by a {@link DirectConversion}
- * if there is one, and otherwise by Jackson, for a proxy with the state that {@link Layouts} finds.
+ * Converts the arguments and results of one interface with Jackson. For a proxy, it writes the
+ * state that {@link Layouts} finds to bytes; for a JSON caller, it builds a tree. It does not use
+ * the JSON codec of Vert.x, so the result is the same on Jackson 2 and 3. Its caches go with the
+ * interface, and so keep no class loader alive.
  */
 final class TypedValues {
 
@@ -42,6 +52,18 @@ final class TypedValues {
 
   /** The steps of a path that an error shows. That of a cycle has thousands. */
   private static final int MAX_PATH = 16;
+
+  private static final Set<Class<?>> PLAIN_NUMBERS =
+      Set.of(Long.class, Integer.class, Short.class, Double.class, Float.class, BigInteger.class);
+
+  private static final String ENDLESS =
+      "it has a cycle, or too many levels: make the field that leads back transient, or add @JsonBackReference or @JsonIdentityInfo";
+
+  /** The parsers of Vert.x accept 1,000 levels, of which the array of arguments takes one. */
+  private static final JsonFactory GENERATORS =
+      JsonFactory.builder()
+          .streamWriteConstraints(StreamWriteConstraints.builder().maxNestingDepth(999).build())
+          .build();
 
   private final DeclaredClasses declared = new DeclaredClasses();
   private final ObjectMapper mapper = newMapper(Peer.PROXY, false);
@@ -79,8 +101,8 @@ final class TypedValues {
     }
 
     private Object copy(JavaType type, Object value) {
-      Object json = write(forProxy.writerFor(type).withAttribute(FieldWriter.TRIAL, true), value);
-      return read(forProxy, forProxy.readerFor(type), json, "");
+      JsonText json = write(forProxy.writerFor(type).withAttribute(FieldWriter.TRIAL, true), value);
+      return parse(json, forProxy, parser -> read(forProxy.readerFor(type), parser, ""));
     }
   }
 
@@ -102,19 +124,28 @@ final class TypedValues {
 
     private final JavaType type;
     private final TypeCheck check;
-    private final DirectConversion forProxy;
-    private final DirectConversion forJson;
     private final Consumer<Object> losses;
     private final boolean isUntyped;
     private final String remedy;
+
+    /** Whether it is {@code Void} or Kotlin's {@code Unit}. */
+    private final boolean isNothing;
+
+    private final Object nothing;
+
+    /** The class of its values, which for a primitive is the wrapper. */
+    private final Class<?> boxed;
+
     private final Map<ObjectMapper, ObjectWriter> writers = new ConcurrentHashMap<>();
     private final Map<ObjectMapper, ObjectReader> readers = new ConcurrentHashMap<>();
 
     private Converter(JavaType type) {
       this.type = type;
       this.check = new TypeCheck(declared, layouts, type);
-      this.forProxy = DirectConversion.of(type, layouts, Peer.PROXY);
-      this.forJson = DirectConversion.of(type, layouts, Peer.JSON);
+      this.boxed =
+          type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
+      this.isNothing = boxed == Void.class || boxed.getName().equals("kotlin.Unit");
+      this.nothing = isNothing ? KotlinClasses.instance(boxed).orElse(null) : null;
       this.losses = usual.losses.checkOf(type);
       this.isUntyped = ValueClasses.isUntyped(type);
       this.remedy = check.problem().map("; "::concat).orElse("");
@@ -124,34 +155,64 @@ final class TypedValues {
       return check;
     }
 
+    /**
+     * Whether a value is immutable and its own JSON, so that it needs no conversion. The codec of a
+     * string would replace half of a surrogate pair.
+     */
+    boolean isPlain(Object value) {
+      if (value instanceof Number number) {
+        return (boxed == number.getClass() || boxed == Number.class || boxed == Object.class)
+            && PLAIN_NUMBERS.contains(number.getClass())
+            && Double.isFinite(number.doubleValue());
+      }
+      return value != null
+          && (boxed == Object.class || boxed == value.getClass())
+          && (value instanceof Boolean || (value instanceof String text && !hasSurrogate(text)));
+    }
+
     /** Refuses what the verticle could not read: a part with a problem must be null or empty. */
-    Object encodeArgument(Object value) {
-      Object json = encode(value, Peer.PROXY);
+    JsonText encodeArgument(Object value) {
+      JsonText json = encode(value);
       check.problem().ifPresent(any -> decode(json, Peer.PROXY));
       return json;
     }
 
-    Object encode(Object given, Peer peer) {
-      Object json = (peer == Peer.PROXY ? forProxy : forJson).write(given);
-      if (json != DirectConversion.UNUSUAL) {
-        return json;
+    Object encodeResult(Object value, Peer peer) {
+      if (value == null || isNothing || isPlain(value)) {
+        return isNothing ? null : value;
       }
-      Object value = peer == Peer.PROXY && given != null ? checked(given) : given;
+      return peer == Peer.PROXY ? encode(value) : show(value);
+    }
+
+    /** What a proxy sends and gets. */
+    JsonText encode(Object given) {
+      Object value = given == null || isNothing ? null : checked(given);
       try {
-        json =
-            write(
-                writer(peer == Peer.PROXY && check.needsToJson() ? byToJson : usual, peer), value);
-        if (peer == Peer.PROXY && check.hasDataObjects()) {
+        JsonText json = write(writer(check.needsToJson() ? byToJson : usual, Peer.PROXY), value);
+        if (check.hasDataObjects()) {
           // Only an attempt shows whether the setters of a data object take its values back.
-          decode(json, peer);
+          decode(json, Peer.PROXY);
         }
         return json;
       } catch (IllegalArgumentException refused) {
-        if (!check.hasDataObjects()) {
-          throw refused;
-        }
-        return write(writer(byToJson, peer), value);
+        return write(writerByToJson(refused, Peer.PROXY), value);
       }
+    }
+
+    /** What a JSON caller gets. */
+    private Object show(Object value) {
+      try {
+        return writeTree(writer(usual, Peer.JSON), value);
+      } catch (IllegalArgumentException refused) {
+        return writeTree(writerByToJson(refused, Peer.JSON), value);
+      }
+    }
+
+    private ObjectWriter writerByToJson(IllegalArgumentException refused, Peer peer) {
+      if (!check.hasDataObjects()) {
+        throw refused;
+      }
+      return writer(byToJson, peer);
     }
 
     private Object checked(Object given) {
@@ -172,17 +233,35 @@ final class TypedValues {
           one -> one.writerFor(type));
     }
 
+    /** Reads a {@link JsonText} or a tree. */
     Object decode(Object json, Peer peer) {
-      Object value = forJson.read(json);
-      if (value != DirectConversion.UNUSUAL) {
-        return value;
-      } else if (json == null && type.isPrimitive()) {
+      return isNothing
+          ? nothing
+          : isPlain(json) ? json : parse(json, peer, parser -> decodeAt(parser, peer));
+    }
+
+    /** Reads the value that begins at the current token. */
+    Object decodeAt(JsonParser parser, Peer peer) {
+      if (type.isPrimitive() && parser.hasToken(JsonToken.VALUE_NULL)) {
         throw new IllegalArgumentException("null is no " + type.getRawClass());
       }
-      ObjectMapper reading = peer == Peer.JSON ? usual.forJson : usual.forProxy;
-      return read(
-          reading, readers.computeIfAbsent(reading, one -> one.readerFor(type)), json, remedy);
+      return isNothing
+          ? nothing
+          : read(readers.computeIfAbsent(mapper(peer), one -> one.readerFor(type)), parser, remedy);
     }
+  }
+
+  private static boolean hasSurrogate(String text) {
+    for (int index = 0; index < text.length(); index++) {
+      if (Character.isSurrogate(text.charAt(index))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private ObjectMapper mapper(Peer peer) {
+    return peer == Peer.JSON ? usual.forJson : usual.forProxy;
   }
 
   /** The type of a parameter or of the result of a method, as {@code owner} has inherited it. */
@@ -231,19 +310,58 @@ final class TypedValues {
     }
   }
 
-  private Object write(ObjectWriter writer, Object value) {
+  private JsonText write(ObjectWriter writer, Object value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
+    try (JsonGenerator tokens = GENERATORS.createGenerator(bytes).setCodec(usual.forJson)) {
+      writer.writeValue(new JsonTokens.ExactNumbers(tokens), value);
+    } catch (Exception | LinkageError | StackOverflowError refused) {
+      // The only limit of a generator is that of its levels.
+      boolean isTooDeep =
+          refused instanceof StreamConstraintsException
+              || refused.getCause() instanceof StreamConstraintsException;
+      throw explain(refused, isTooDeep ? "; " + ENDLESS : "");
+    }
+    return new JsonText(bytes.toByteArray());
+  }
+
+  private Object writeTree(ObjectWriter writer, Object value) {
     try (TokenBuffer tokens = new TokenBuffer(usual.forJson, false)) {
       writer.writeValue(tokens, value);
-      return JsonTokens.read(tokens.asParserOnFirstToken());
+      return JsonTokens.wrap(mapper.readValue(tokens.asParser(), Object.class));
     } catch (Exception | LinkageError | StackOverflowError refused) {
       throw explain(refused, "");
     }
   }
 
-  private static Object read(ObjectMapper codec, ObjectReader reader, Object json, String remedy) {
-    try (TokenBuffer tokens = new TokenBuffer(codec, false)) {
-      JsonTokens.write(tokens, json);
-      return Assignments.decode(() -> reader.readValue(tokens.asParser()));
+  /** What is done with a parser at its first token. */
+  interface Reading<T> {
+    T from(JsonParser parser) throws IOException;
+  }
+
+  <T> T parse(Object json, Peer peer, Reading<T> reading) {
+    return parse(json, mapper(peer), reading);
+  }
+
+  private static <T> T parse(Object json, ObjectMapper codec, Reading<T> reading) {
+    try (JsonParser parser = json instanceof JsonText text ? text.parser() : tokensOf(json)) {
+      parser.setCodec(codec);
+      parser.nextToken();
+      return reading.from(parser);
+    } catch (IOException | EncodeException | StackOverflowError refused) {
+      throw explain(refused, "");
+    }
+  }
+
+  private static JsonParser tokensOf(Object tree) throws IOException {
+    try (TokenBuffer tokens = new TokenBuffer(null, false)) {
+      JsonTokens.write(tokens, tree);
+      return tokens.asParser();
+    }
+  }
+
+  private static Object read(ObjectReader reader, JsonParser parser, String remedy) {
+    try {
+      return Assignments.decode(() -> reader.readValue(parser));
     } catch (Exception | LinkageError | StackOverflowError refused) {
       throw explain(refused, remedy);
     }
@@ -256,7 +374,7 @@ final class TypedValues {
             ? known.getOriginalMessage()
             : refused.toString();
     if (refused instanceof StackOverflowError || refused.getCause() instanceof StackOverflowError) {
-      problem = FieldWriter.ENDLESS;
+      problem = ENDLESS;
     }
     String path =
         refused instanceof JsonMappingException mapping

@@ -1,5 +1,7 @@
 package dev.vertxmesh.application.client.typed;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -21,6 +23,25 @@ final class RandomTypes {
     String value() {
       return values.get();
     }
+  }
+
+  /**
+   * A value of one version of a class, and what it must become in another.
+   *
+   * @param expected null if the receiving version refuses it
+   * @param mustArrive whether the manual allows the change in a rolling update
+   */
+  record Update(Change change, Type sent, String receiver, String expected, boolean mustArrive) {}
+
+  /** How the field {@code cents} of the sender differs at the receiver. */
+  enum Change {
+    NONE,
+    ADDED,
+    REMOVED,
+    RENAMED,
+    RENAMED_BEHIND_ITS_GETTER,
+    NARROWED,
+    VALIDATED
   }
 
   private record Member(String name, Type type) {
@@ -82,6 +103,90 @@ final class RandomTypes {
 
   Type next() {
     return type(DEPTH);
+  }
+
+  /** Two versions of a class, each of which may have another style and order of fields. */
+  Update nextUpdate() {
+    Change change = oneOf(Change.values());
+    long cents = oneOf(1200L, -3L, 1L << 40);
+    List<Member> common = new ArrayList<>();
+    for (Member member : members(1)) {
+      String value = member.type().value();
+      // The name xPart would differ between the JSON of a bean and that of a record.
+      common.add(
+          new Member(
+              "part" + common.size(),
+              new Type(member.type().name(), () -> value, member.type().travels())));
+    }
+    List<Member> sent = new ArrayList<>(common);
+    List<Member> received = new ArrayList<>(common);
+    if (change != Change.ADDED) {
+      sent.add(new Member("cents", of("long", cents + "L")));
+    }
+    switch (change) {
+      case NONE, VALIDATED -> received.add(new Member("cents", of("long", cents + "L")));
+      case ADDED -> received.add(new Member("cents", of("long", "0")));
+      case RENAMED, RENAMED_BEHIND_ITS_GETTER ->
+          received.add(new Member("amount", of("long", cents + "L")));
+      case NARROWED -> received.add(new Member("cents", of("int", cents + "L")));
+      case REMOVED -> {}
+    }
+    Collections.shuffle(received, random);
+    String derived = oneOf("", "public int getVersion() { return 1; }");
+    Type sender = version(sent, derived, "");
+    Type receiver =
+        version(
+            received,
+            derived
+                + (change == Change.RENAMED_BEHIND_ITS_GETTER
+                    ? "public long getCents() { return amount; }"
+                    : ""),
+            change == Change.VALIDATED
+                ? "if (cents < 0) throw new IllegalArgumentException();"
+                : "");
+    boolean isRefused =
+        (change == Change.VALIDATED && cents < 0)
+            || (change == Change.NARROWED && cents != (int) cents);
+    boolean isRenamed = change == Change.RENAMED || change == Change.RENAMED_BEHIND_ITS_GETTER;
+    boolean inList = random.nextBoolean();
+    Type parent = inList ? listOf(sender) : sender;
+    Type target = inList ? listOf(receiver) : receiver;
+    return new Update(
+        change,
+        parent,
+        target.name(),
+        isRefused ? null : target.value(),
+        sender.travels() && !isRefused && !isRenamed);
+  }
+
+  private static Type listOf(Type item) {
+    return new Type("List<" + item.name() + ">", () -> list(item, 2), item.travels());
+  }
+
+  /** A record, a bean or a class with final fields, which runs {@code check} for its cents. */
+  private Type version(List<Member> members, String methods, String check) {
+    String name = newName();
+    String parameters = join(members, Member::declaration);
+    int style = random.nextInt(namesParameters ? 3 : 2);
+    if (style == 0) {
+      declare(
+          "public record %s(%s) { public %1$s { %s } %s }"
+              .formatted(name, parameters, check, methods));
+    } else if (style == 1) {
+      String properties =
+          fields(members, "private", this::property)
+              .replace("this.cents =", check + " this.cents =");
+      declare(
+          "public static class %s { %s %s %s }"
+              .formatted(name, properties, factory(name, members), methods));
+    } else {
+      String fields =
+          fields(members, "private final", member -> oneOf("", getter(member), accessor(member)));
+      declare(
+          "public static class %s { %s public %1$s(%s) { %s %s } %s }"
+              .formatted(name, fields, parameters, check, assignments("this", members), methods));
+    }
+    return created(name, style == 1 ? name + ".of" : "new " + name, members);
   }
 
   private Type type(int depth) {

@@ -2,6 +2,7 @@ package dev.vertxmesh.application.client.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.vertxmesh.application.client.typed.RandomTypes.Update;
 import dev.vertxmesh.application.client.typed.Travel.Route;
 import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import io.vertx.core.json.Json;
@@ -29,12 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * For generated types: the state of a value arrives, or its call fails before it is sent. What the
- * manual promises arrives, and a JSON caller neither sees nor sets a hidden field. Try another seed
+ * manual promises arrives, and a JSON caller neither sees nor sets a hidden field. At another
+ * version of its class, a value arrives or fails, but never turns into another. Try another seed
  * with {@code -Dvalues.seed=N}; a failure keeps the generated source.
  */
 class RandomValuesTest {
 
   private static final int TYPES = 120;
+  private static final int UPDATES = 80;
   private static final int VALUES = 4;
   private static final int SEEDS = 24;
   private static final String FAILED = "failed: ";
@@ -53,21 +56,79 @@ class RandomValuesTest {
   void thatHoldsForFurtherSeeds() throws Exception {
     for (long seed = 2; seed <= SEEDS; seed++) {
       check(seed);
+      checkUpdates(seed);
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void valueArrivesAtAnotherVersionOfItsClassOrFails() throws Exception {
+    checkUpdates(Long.getLong("values.seed", 1));
+  }
+
+  private void checkUpdates(long seed) throws Exception {
+    RandomTypes generator = new RandomTypes(seed);
+    List<Update> updates = Stream.generate(generator::nextUpdate).limit(UPDATES).toList();
+    // The sender's and the receiver's version of each class alternate.
+    List<RandomTypes.Type> types =
+        updates.stream()
+            .flatMap(
+                one ->
+                    Stream.of(
+                        one.sent(),
+                        new RandomTypes.Type(
+                            one.receiver(), () -> String.valueOf(one.expected()), true)))
+            .toList();
+    Path classes =
+        compile("updates" + seed, source(types, generator, 1), generator.namesParameters());
+    try (URLClassLoader loader =
+        new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
+      TypedInterface calls = TypedInterface.of(loader.loadClass("Generated$Calls"));
+      for (int index = 0; index < types.size(); index += 2) {
+        Update update = updates.get(index / 2);
+        Operation sender = calls.find("echo" + index);
+        Operation receiver = calls.find("echo" + (index + 1));
+        Object[] value = valuesOf(loader, index);
+        String expected = describe(valuesOf(loader, index + 1)[0]);
+        for (Route route : Route.values()) {
+          List<String> outcomes =
+              List.of(
+                  outcome(
+                      () ->
+                          receiver
+                              .decodeArguments(
+                                  travel.carry(route, sender.encodeArguments(value)), Peer.PROXY)[
+                              0]),
+                  outcome(
+                      () ->
+                          receiver.decodeResult(
+                              travel.carry(route, sender.encodeResult(value[0], Peer.PROXY)))));
+          assertThat(outcomes)
+              .as("seed %s, %s to %s in %s", seed, update.change(), update.receiver(), classes)
+              .allMatch(
+                  one -> one.equals(expected) || (one.startsWith(FAILED) && !update.mustArrive()),
+                  expected);
+        }
+      }
+    }
+  }
+
+  private static Object[] valuesOf(ClassLoader loader, int type) throws Exception {
+    return (Object[]) loader.loadClass("Generated").getMethod("values" + type).invoke(null);
   }
 
   private void check(long seed) throws Exception {
     RandomTypes generator = new RandomTypes(seed);
     List<RandomTypes.Type> types = Stream.generate(generator::next).limit(TYPES).toList();
-    Path classes = compile(seed, source(types, generator), generator.namesParameters());
+    Path classes =
+        compile("seed" + seed, source(types, generator, VALUES), generator.namesParameters());
     try (URLClassLoader loader =
         new URLClassLoader(new URL[] {classes.toUri().toURL()}, getClass().getClassLoader())) {
       TypedInterface calls = TypedInterface.of(loader.loadClass("Generated$Calls"));
       for (int index = 0; index < TYPES; index++) {
         RandomTypes.Type type = types.get(index);
         Operation echo = calls.find("echo" + index);
-        Object values = loader.loadClass("Generated").getMethod("values" + index).invoke(null);
-        for (Object value : (Object[]) values) {
+        for (Object value : valuesOf(loader, index)) {
           String where = "seed %s, %s of %s in %s".formatted(seed, echo, type.name(), classes);
           checkArrival(where, type, echo, value);
           checkJsonCaller(where, echo, value);
@@ -93,11 +154,11 @@ class RandomValuesTest {
 
   private void checkJsonCaller(String where, Operation echo, Object value) {
     String shown = outcome(() -> Json.encode(echo.encodeResult(value, Peer.JSON)));
-    String sent = outcome(() -> Json.encode(echo.encodeResult(value, Peer.PROXY)));
+    String sent = outcome(() -> echo.encodeArguments(new Object[] {value}).toString());
     assertThat(shown).as(where).doesNotContain('"' + RandomTypes.HIDDEN, RandomTypes.EXCLUDED);
     assertThat(sent).as(where).doesNotContain(RandomTypes.EXCLUDED);
     if (!sent.startsWith(FAILED)) {
-      String forged = "[" + Json.encode(echo.encodeResult(value, Peer.PROXY)) + "]";
+      String forged = echo.encodeArguments(new Object[] {value}).toString();
       String honest =
           forged
               .replaceAll('"' + RandomTypes.HIDDEN + "(?!Set)", "\"unknown")
@@ -169,7 +230,7 @@ class RandomValuesTest {
     return fields.toString();
   }
 
-  private static String source(List<RandomTypes.Type> types, RandomTypes generator) {
+  private static String source(List<RandomTypes.Type> types, RandomTypes generator, int count) {
     StringBuilder calls = new StringBuilder();
     StringBuilder values = new StringBuilder();
     for (int index = 0; index < types.size(); index++) {
@@ -178,7 +239,7 @@ class RandomValuesTest {
       values.append(
           "public static Object[] values%s() { return new Object[] {%s}; }\n"
               .formatted(
-                  index, String.join(", ", Stream.generate(type::value).limit(VALUES).toList())));
+                  index, String.join(", ", Stream.generate(type::value).limit(count).toList())));
     }
     return """
         import com.fasterxml.jackson.annotation.JsonIgnore;
@@ -194,8 +255,8 @@ class RandomValuesTest {
         .formatted(calls, generator.declarations(), values);
   }
 
-  private Path compile(long seed, String source, boolean namesParameters) throws Exception {
-    Path classes = Files.createDirectory(folder.resolve("seed" + seed));
+  private Path compile(String name, String source, boolean namesParameters) throws Exception {
+    Path classes = Files.createDirectory(folder.resolve(name));
     Path file = Files.writeString(classes.resolve("Generated.java"), source);
     assertThat(
             ToolProvider.getSystemJavaCompiler()

@@ -4,14 +4,15 @@ import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import dev.vertxmesh.protocol.Payload;
 import dev.vertxmesh.protocol.Payloads;
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonArray;
 
 /** Carries the values of a typed call as the event bus does, within a JVM or between two. */
 final class Travel implements AutoCloseable {
 
   enum Route {
     LOCAL,
-    REMOTE
+    REMOTE,
+    /** Between two JVMs, of which the receiving one has an interceptor or a tracer. */
+    OBSERVED
   }
 
   private final Vertx vertx = Vertx.vertx();
@@ -19,7 +20,7 @@ final class Travel implements AutoCloseable {
 
   /** What the method receives for its only argument. */
   Object argument(Operation operation, Route route, Object value) {
-    JsonArray body = operation.encodeArguments(new Object[] {value});
+    Object body = operation.encodeArguments(new Object[] {value});
     return operation.decodeArguments(carry(route, body), Peer.PROXY)[0];
   }
 
@@ -31,7 +32,10 @@ final class Travel implements AutoCloseable {
   Object carry(Route route, Object body) {
     Object sent =
         route == Route.LOCAL ? payloads.snapshot(body, null) : payloads.encode(body, null);
-    return sent instanceof Payload payload ? payloads.decode(payload) : sent;
+    if (sent instanceof Payload payload) {
+      return route == Route.OBSERVED ? payloads.decode(payload) : payloads.decodeTyped(payload);
+    }
+    return sent;
   }
 
   @Override

@@ -190,7 +190,7 @@ class TypedFieldsTest extends ValuesTestBase {
 
   @Test
   void typeOfAnExcludedFieldDoesNotMatter() {
-    assertThat(operation("task").encodeArguments(new Object[] {new Task("a", () -> {})}).encode())
+    assertThat(operation("task").encodeArguments(new Object[] {new Task("a", () -> {})}).toString())
         .isEqualTo("[{\"name\":\"a\"}]");
   }
 

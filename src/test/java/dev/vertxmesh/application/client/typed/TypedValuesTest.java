@@ -180,10 +180,32 @@ class TypedValuesTest extends ValuesTestBase {
   }
 
   @Test
-  void halfOfASurrogatePairArrivesAsAnArgument() {
+  void halfOfASurrogatePairArrives() {
     String half = "𝄞".substring(0, 1);
 
-    assertThat(travel.argument(operation("text"), Route.REMOTE, half)).isEqualTo(half);
+    assertArrives("text", half);
+    assertArrives("texts", Map.of("𝄞", half));
+    assertThatIllegalArgumentException().isThrownBy(() -> copy("texts", Map.of(half, "")));
+  }
+
+  @Test
+  void numberInJsonIsRefusedIfADoubleCannotHoldIt() {
+    BigDecimal large = new BigDecimal("12345678901234567.89");
+
+    assertRefused("json", JsonObject.of("sums", List.of(large)), "would lose digits");
+    assertRefused("json", JsonObject.of("sums", Set.of(large)), "would lose digits");
+    assertRefused("tree", JsonNodeFactory.instance.numberNode(large), "would lose digits");
+    assertThat(copy("json", JsonObject.of("id", new BigDecimal(Long.MAX_VALUE))))
+        .isEqualTo(JsonObject.of("id", Long.MAX_VALUE));
+  }
+
+  @Test
+  void wrongNumberOfArgumentsIsRefused() {
+    for (String arguments : List.of("", "{}, {}")) {
+      assertThatIllegalArgumentException()
+          .isThrownBy(() -> fromProxy("card", arguments))
+          .withMessageContaining("a JSON array of length 1");
+    }
   }
 
   static final class Node {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.vertxmesh.application.client.typed.Travel.Route;
 import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
+import dev.vertxmesh.protocol.JsonText;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.TestInstance;
 
@@ -43,7 +45,7 @@ abstract class ValuesTestBase {
   /** Also asserts the JSON, which is written with single quotes. */
   void assertArrives(String method, Object value, String json) {
     assertArrives(method, value);
-    assertThat(operation(method).encodeArguments(new Object[] {value}).encode())
+    assertThat(operation(method).encodeArguments(new Object[] {value}).toString())
         .isEqualTo("[" + json.replace('\'', '"') + "]");
   }
 
@@ -66,7 +68,8 @@ abstract class ValuesTestBase {
 
   /** What the method receives from a proxy that has sent this JSON. */
   Object fromProxy(String method, String json) {
-    JsonArray body = new JsonArray("[" + json.replace('\'', '"') + "]");
+    JsonText body =
+        new JsonText(("[" + json.replace('\'', '"') + "]").getBytes(StandardCharsets.UTF_8));
     return operation(method).decodeArguments(body, Peer.PROXY)[0];
   }
 

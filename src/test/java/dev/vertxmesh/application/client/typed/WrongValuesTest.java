@@ -230,8 +230,17 @@ class WrongValuesTest extends ValuesTestBase {
     assertThat(((Failed) copy("failed", new Failed(new Exception("a")))).reason()).hasMessage("a");
 
     String changed = "would arrive changed";
-    assertRefused(
-        "day", DatatypeFactory.newInstance().newXMLGregorianCalendar("2030-05-01+02:00"), changed);
+    DatatypeFactory xml = DatatypeFactory.newInstance();
+    XMLGregorianCalendar noon = xml.newXMLGregorianCalendar("2030-05-01T12:00:00Z");
+    assertThat(copy("day", noon)).isEqualTo(noon);
+    for (String text :
+        List.of(
+            "2030-05-01+02:00",
+            "2030-05-01Z",
+            "2030-05-01T12:00:00+02:00",
+            "2030-05-01T12:00:00")) {
+      assertRefused("day", xml.newXMLGregorianCalendar(text), changed);
+    }
     assertRefused("calendar", Calendar.getInstance(TimeZone.getTimeZone("Asia/Tokyo")), changed);
     assertRefused("paths", List.of(Path.of("a")), changed, "send its text");
     assertRefused("file", Map.entry("a", new File("a")), changed);
