@@ -62,6 +62,7 @@ public final class Bench {
           new PerKeyJob(),
           new EntitiesJob(),
           new EntityInterfacesJob(),
+          new ValuesJob(),
           EntityLimitsJob.UPDATE,
           EntityLimitsJob.MILLION,
           EntityLimitsJob.CHURN,

@@ -4,6 +4,7 @@ import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.EntityOptions;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
+import dev.vertxmesh.bench.Purchases.Style;
 import dev.vertxmesh.bench.TypedCalls.Trade;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.platform.Contexts;
@@ -60,7 +61,7 @@ public final class EntitiesMain {
   private HttpClient http;
   private RequestOptions post;
 
-  interface Cart {
+  interface Cart extends Purchases.Shop {
     Future<Trade> echo(Trade trade);
 
     Future<Long> pid();
@@ -105,7 +106,15 @@ public final class EntitiesMain {
     };
   }
 
-  private BiFunction<String, String, Future<?>> through(String kind) {
+  private BiFunction<String, String, Future<?>> through(JsonObject args) {
+    if (args.containsKey("lines")) {
+      Style style = Style.valueOf(args.getString("style"));
+      int lines = args.getInteger("lines");
+      var call =
+          args.containsKey("floor") ? Purchases.floor(style, lines) : Purchases.call(style, lines);
+      return (id, text) -> call.apply(mesh.proxy(NAME, Cart.class, id));
+    }
+    String kind = args.getString("through", PROXY);
     DeliveryOptions echo = new DeliveryOptions().addHeader("action", "echo");
     DeliveryOptions askKey = new DeliveryOptions().addHeader("action", "ask-key");
     return switch (kind) {

@@ -35,7 +35,7 @@ final class EntityCaller {
 
   static final int IN_FLIGHT = 256;
 
-  private final Function<String, BiFunction<String, String, Future<?>>> interfaces;
+  private final Function<JsonObject, BiFunction<String, String, Future<?>>> interfaces;
   private long newIds;
   private long sent;
   private long failed;
@@ -43,13 +43,13 @@ final class EntityCaller {
   private boolean loading;
   private Future<?> load;
 
-  /** For the name of an interface, {@code interfaces} gives the call of an id with a text. */
-  EntityCaller(Function<String, BiFunction<String, String, Future<?>>> interfaces) {
+  /** For the arguments of a command, {@code interfaces} gives the call of an id with a text. */
+  EntityCaller(Function<JsonObject, BiFunction<String, String, Future<?>>> interfaces) {
     this.interfaces = interfaces;
   }
 
   Future<JsonObject> execute(String command, JsonObject args) {
-    var through = interfaces.apply(args.getString("through", EntitiesMain.PROXY));
+    var through = interfaces.apply(args);
     String text = "x".repeat(args.getInteger("characters", AskRole.TEXT.length()));
     long ids = args.getLong("ids", 0L);
     Function<String, Future<?>> call = id -> through.apply(id, text);

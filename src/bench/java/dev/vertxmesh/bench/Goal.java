@@ -193,6 +193,10 @@ enum Goal {
   J44_FAILED(Target.valueAtMost(0)),
   /** The heap after 10,000,000 ids: over that after a tenth of them. */
   J44_GROWTH(Target.ratioAtMost(1.1)),
+  /** The CPU time of a call with an order in one JVM: over an empty call and Jackson's copies. */
+  J45_CPU(Target.ratioAtMost(1.2)),
+  /** Such calls a second in three JVMs: over Pekko's. */
+  J45_RATE(Target.ratioAtLeast(2)),
   /** The starts of a key in a rolling update, or in half of one and its rollback: the mean. */
   J41_MEAN(Target.valueAtMost(1.1)),
   /** The most starts of any key. */

@@ -3,6 +3,7 @@ package dev.vertxmesh.bench;
 import dev.vertxmesh.bench.Application.Program;
 import dev.vertxmesh.bench.PekkoMessage.Echo;
 import dev.vertxmesh.bench.PekkoMessage.GetPid;
+import dev.vertxmesh.bench.PekkoMessage.Purchase;
 import dev.vertxmesh.bench.PekkoMessage.Stop;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -11,6 +12,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.actor.AddressFromURIString;
@@ -54,7 +57,7 @@ public final class PekkoApplicationMain {
       """;
 
   private final ManyKeys manyKeys = new ManyKeys();
-  private final EntityCaller caller = new EntityCaller(through -> this::callEntity);
+  private final EntityCaller caller = new EntityCaller(this::through);
   private final ActorSystem<Void> system;
   private ActorRef<PekkoMessage> singleton;
   private ClusterSharding sharding;
@@ -132,6 +135,12 @@ public final class PekkoApplicationMain {
               return Behaviors.same();
             })
         .onMessage(
+            Purchase.class,
+            purchase -> {
+              purchase.from().tell(new Purchase(purchase.order(), null));
+              return Behaviors.same();
+            })
+        .onMessage(
             GetPid.class,
             request -> {
               request.from().tell(ProcessHandle.current().pid());
@@ -181,12 +190,20 @@ public final class PekkoApplicationMain {
         });
   }
 
+  private BiFunction<String, String, Future<?>> through(JsonObject args) {
+    if (args.containsKey("lines")) {
+      Purchases.Order order = Purchases.order(args.getInteger("lines"));
+      return (id, text) -> callEntity(id, from -> new Purchase(order, from));
+    }
+    return (id, text) -> callEntity(id, from -> new Echo(0, text, null, from));
+  }
+
   /** The reply goes to one actor, as ours goes to the context of its caller. */
-  private Future<?> callEntity(String id, String text) {
+  private Future<?> callEntity(String id, Function<ActorRef<PekkoMessage>, PekkoMessage> message) {
     Promise<PekkoMessage> promise = Promise.promise();
     sharding
         .entityRefFor(FEEDS, id)
-        .<PekkoMessage>ask(from -> new Echo(0, text, null, from), TIMEOUT)
+        .<PekkoMessage>ask(message::apply, TIMEOUT)
         .whenCompleteAsync(promise::complete, callerActor::tell);
     return promise.future();
   }

@@ -14,6 +14,9 @@ interface PekkoMessage {
    */
   record Throw(int actor, ActorRef<PekkoMessage> subscriber) implements PekkoMessage {}
 
+  /** An order, which its receiver returns. */
+  record Purchase(Purchases.Order order, ActorRef<PekkoMessage> from) implements PekkoMessage {}
+
   /** An actor has failed. */
   interface Failure extends PekkoMessage {
     /** The message of its exception. */

@@ -69,7 +69,7 @@ final class Throughput {
     return latencies.percentile(99) / Run.MICROSECOND;
   }
 
-  private double cpuEach() {
+  double cpuEach() {
     return cpuNanos / Run.MICROSECOND / count;
   }
 }
