@@ -27,6 +27,9 @@ public final class CloseHooks {
 
     void onRemoved(Closeable hook);
 
+    /** Called for a hook that comes too late to run. */
+    default void onRefused(Closeable hook) {}
+
     /** Called before the first hook runs. */
     void onClosing();
 
@@ -127,6 +130,7 @@ public final class CloseHooks {
         return true;
       }
       if (closing) {
+        observer.onRefused(hook);
         return false;
       }
       observer.onAdded(hook);

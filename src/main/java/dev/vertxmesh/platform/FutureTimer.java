@@ -68,8 +68,7 @@ public final class FutureTimer implements Wait {
   }
 
   @Override
-  public boolean fail(String reason) {
+  public void fail(String reason) {
     timer.tryFail(new CancellationException(reason));
-    return true;
   }
 }

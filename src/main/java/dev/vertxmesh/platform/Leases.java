@@ -11,19 +11,20 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Returns to their pools the SQL connections of callbacks that will never run. */
+/**
+ * Finds the SQL connection that the callbacks of a wait hold. Only they may close it, because a
+ * closed connection still passes their queries on, outside of its transaction.
+ */
 public final class Leases {
 
   private Leases() {}
 
-  /**
-   * Closes each connection that the callbacks of {@code wait} refer to, and that was taken on the
-   * context of that wait. This rolls its transaction back.
-   */
-  public static void release(Wait wait) {
+  /** The first connection that the callbacks of {@code wait} refer to. */
+  public static Optional<Object> heldBy(Wait wait) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     Deque<Object> pending = new ArrayDeque<>(List.of(wait.continuation()));
     while (!pending.isEmpty()) {
@@ -33,10 +34,11 @@ public final class Leases {
       }
       if (isCallback(next)) {
         pending.addAll(referencesOf(next));
-      } else if (isConnection(next) && referencesOf(next).contains(wait.context())) {
-        close(next);
+      } else if (isConnection(next)) {
+        return Optional.of(next);
       }
     }
+    return Optional.empty();
   }
 
   private static boolean isCallback(Object value) {
@@ -53,14 +55,6 @@ public final class Leases {
     return classesOf(value)
         .map(Class::getName)
         .anyMatch(name -> name.startsWith("io.vertx.") && name.endsWith(".SqlConnectionBase"));
-  }
-
-  private static void close(Object connection) {
-    try {
-      PrivateMembers.call(connection.getClass().getMethod("close"), connection);
-    } catch (NoSuchMethodException missing) {
-      throw new LinkageError(connection.getClass().getName() + ".close", missing);
-    }
   }
 
   private static List<Object> referencesOf(Object value) {

@@ -58,8 +58,9 @@ public final class PendingReply implements Wait {
 
   @Override
   public boolean cancel() {
+    boolean wasPending = handler.isRegistered();
     handler.unregister();
-    return true;
+    return wasPending;
   }
 
   @Override
@@ -68,8 +69,7 @@ public final class PendingReply implements Wait {
   }
 
   @Override
-  public boolean fail(String reason) {
+  public void fail(String reason) {
     PrivateMembers.call(FAIL, handler, new ReplyException(ReplyFailure.ERROR, reason));
-    return true;
   }
 }

@@ -87,22 +87,19 @@ public final class Timers {
 
     /** Fails the promises of a one-shot timer, as in {@code id -> promise.complete()}. */
     @Override
-    public boolean fail(String reason) {
+    public void fail(String reason) {
       Object handler = continuation();
       Class<?> type = handler.getClass();
       if (isPeriodic(timer) || !(type.isSynthetic() || type.isAnonymousClass())) {
-        return false;
+        return;
       }
-      boolean found = false;
       for (Field captured : type.getDeclaredFields()) {
         if (Promise.class.isAssignableFrom(captured.getType())
             && !Modifier.isStatic(captured.getModifiers())
             && PrivateMembers.read(captured, handler) instanceof Promise<?> promise) {
           promise.tryFail(new CancellationException(reason));
-          found = true;
         }
       }
-      return found;
     }
   }
 }

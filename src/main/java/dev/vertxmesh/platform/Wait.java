@@ -14,8 +14,8 @@ public interface Wait {
   /** Keeps it from completing. Returns false if it is known to have completed. */
   boolean cancel();
 
-  /** Fails the futures that depend on this cancelled wait. Returns false if none is known. */
-  boolean fail(String reason);
+  /** Fails the futures that depend on this cancelled wait. */
+  void fail(String reason);
 
   /** Leaves the futures that depend on this cancelled wait pending for ever. */
   default void abandon() {}

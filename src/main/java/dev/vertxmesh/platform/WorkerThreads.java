@@ -63,6 +63,7 @@ public final class WorkerThreads {
 
   private static WorkerPool wrap(Context given, Wrapper wrapper) {
     WorkerPool pool = ((ContextInternal) given).workerPool();
+    WorkerBatches batches = new WorkerBatches();
     Object executor =
         Proxy.newProxyInstance(
             WorkerThreads.class.getClassLoader(),
@@ -71,7 +72,7 @@ public final class WorkerThreads {
               if (!method.getName().equals("execute")) {
                 return PrivateMembers.call(method, pool.executor(), arguments);
               }
-              pool.executor().execute(() -> wrapper.run((Runnable) arguments[0]));
+              pool.executor().execute(() -> batches.run(wrapper, (Runnable) arguments[0]));
               return null;
             });
     return new WorkerPool((ExecutorService) executor, pool.metrics());

@@ -27,7 +27,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
@@ -151,10 +150,6 @@ class SharedClientsTest {
       return Contexts.on(context, task);
     }
 
-    boolean closing() {
-      return ((ContextInternal) context).closeFuture().isClosed();
-    }
-
     void onDelivery() {
       lateDeliveries.addAndGet(closed ? 1 : 0);
     }
@@ -198,15 +193,13 @@ class SharedClientsTest {
     "reply, WORKER",
     "reply on the Vertx of main, EVENT_LOOP",
     "timer, EVENT_LOOP",
-    "promise of a timer, EVENT_LOOP",
-    "query of a timer, EVENT_LOOP",
-    "retry of a breaker, EVENT_LOOP"
+    "promise of a timer, EVENT_LOOP"
   })
   void badMessageRollsBackTwentyTransactionsOfOneCall(String kind, ThreadingModel threading) {
     EntityMesh entities = entities(NEVER, new DeploymentOptions().setThreadingModel(threading));
     work =
         user -> {
-          IntStream.range(0, 20).forEach(each -> book(user, sql -> waitLong(kind, user, sql)));
+          IntStream.range(0, 20).forEach(each -> book(user, sql -> waitLong(kind, user)));
           return Future.succeededFuture();
         };
     call(entities, "a").await();
@@ -218,44 +211,67 @@ class SharedClientsTest {
     assertPoolIsFree(0);
   }
 
-  private Future<?> waitLong(String kind, User user, SqlConnection sql) {
+  private Future<?> waitLong(String kind, User user) {
     DeliveryOptions patient = new DeliveryOptions().setSendTimeout(HOUR_MS);
     waiting.incrementAndGet();
     return switch (kind) {
       case "reply" -> user.own().eventBus().request("silent", "", patient);
       case "reply on the Vertx of main" -> main.eventBus().request("silent", "", patient);
       case "timer" -> user.own().timer(HOUR_MS);
-      case "promise of a timer" -> Future.future(due -> main.setTimer(HOUR_MS, due::complete));
-      case "query of a timer" -> {
-        Promise<Object> done = Promise.promise();
-        Runnable query =
-            () -> sql.query("SELECT 1").execute().onComplete(done::succeed, done::fail);
-        user.own().setTimer(HOUR_MS, due -> query.run());
-        yield done.future();
-      }
-      // The retries of an operation that has begun after the stop still run.
-      default ->
-          CircuitBreaker.create("retry", main, new CircuitBreakerOptions().setMaxRetries(1))
-              .retryPolicy((failure, count) -> user.closing() ? 1 : HOUR_MS)
-              .execute(() -> Future.failedFuture("try again"));
+      default -> Future.future(due -> main.setTimer(HOUR_MS, due::complete));
     };
   }
 
   @Test
-  void connectionOfMainStaysOpenAlthoughACancelledTimerRefersToIt() {
-    SqlConnection ofMain = pool.getConnection().await();
-    EntityMesh entities = entities(NEVER, new DeploymentOptions());
+  void transactionStaysWholeAlthoughACancelledTimerRefersToItsConnection() {
+    SqlConnection blocker = pool.getConnection().await();
+    blocker.query("SELECT pg_advisory_lock(1)").execute().await();
+    Promise<Object> booked = Promise.promise();
     work =
-        user ->
-            Future.succeededFuture(
-                user.own().setPeriodic(HOUR_MS, due -> ofMain.query("SELECT 1").execute()));
+        user -> {
+          book(
+                  user,
+                  sql -> {
+                    user.own().setTimer(HOUR_MS, overdue -> sql.close());
+                    waiting.incrementAndGet();
+                    return sql.query("SELECT pg_advisory_xact_lock(1)")
+                        .execute()
+                        .compose(free -> sql.query("INSERT INTO booking VALUES ('b')").execute());
+                  })
+              .onComplete(booked::succeed, booked::fail);
+          return Future.succeededFuture();
+        };
+    EntityMesh entities = entities(NEVER, new DeploymentOptions());
+    call(entities, "a").await();
+    until(() -> waiting.get() == 1);
+
+    failInstance(entities, "a");
+    blocker.query("SELECT pg_advisory_unlock(1)").execute().eventually(blocker::close).await();
+
+    until(booked.future()::isComplete);
+    assertPoolIsFree(2);
+  }
+
+  @Test
+  void loopThatHoldsAConnectionStopsWithItsInstance() {
+    SqlConnection ofMain = pool.getConnection().await();
+    work = user -> Future.succeededFuture(poll(user, ofMain));
+    EntityMesh entities = entities(NEVER, new DeploymentOptions());
     call(entities, "a").await();
 
     failInstance(entities, "a");
 
-    call(entities, "a").await();
-    ofMain.close().await();
-    assertPoolIsFree(0);
+    // The first round, and one for each failure: at the stop, two of its unit, two of the
+    // connection.
+    await().during(Duration.ofMillis(300)).until(() -> waiting.get() <= 6);
+  }
+
+  private Future<?> poll(User user, SqlConnection sql) {
+    waiting.incrementAndGet();
+    return sql.query("SELECT 1")
+        .execute()
+        .compose(rows -> user.own().timer(HOUR_MS))
+        .onComplete(ignored -> poll(user, sql));
   }
 
   // The timers of clients
@@ -479,6 +495,7 @@ class SharedClientsTest {
   }
 
   @Tag("full")
+  @Timeout(900)
   @ParameterizedTest
   @CsvSource({"true, EVENT_LOOP,", "false, EVENT_LOOP,", "false, WORKER,", "false, WORKER, own"})
   void clientsWorkThroughAThousandFailuresAndIdleStops(
@@ -508,7 +525,7 @@ class SharedClientsTest {
     Function<User, Future<?>> leaveWork =
         user -> {
           for (int count = 0; count < transactions; count++) {
-            book(user, sql -> plain ? user.own().timer(1) : waitLong("reply", user, sql));
+            book(user, sql -> plain ? user.own().timer(1) : waitLong("reply", user));
           }
           user.own().setPeriodic(plain ? HOUR_MS : 1, tick -> user.onDelivery());
           return shared

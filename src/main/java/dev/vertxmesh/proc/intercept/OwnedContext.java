@@ -8,6 +8,7 @@ import dev.vertxmesh.platform.DirectDeployment;
 import dev.vertxmesh.platform.HookMaps;
 import dev.vertxmesh.platform.HttpHandlers;
 import dev.vertxmesh.platform.InjectedChildren;
+import dev.vertxmesh.platform.PendingReply;
 import dev.vertxmesh.platform.ScheduledTasks;
 import dev.vertxmesh.platform.Servers;
 import dev.vertxmesh.platform.Timers;
@@ -231,12 +232,20 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
     }
   }
 
+  /** The timeout of a request comes before its hook, and may still have found the context open. */
+  @Override
+  public void onRefused(Closeable hook) {
+    if (Capability.WAITS.isAvailable()) {
+      PendingReply.of(hook).ifPresent(actor.gate().waits()::onWaitAfterClose);
+    }
+  }
+
   private static boolean isOneShot(Closeable timer) {
     return !(Capability.WAITS.isAvailable() && Timers.isPeriodic(timer));
   }
 
   private synchronized void remember(Closeable hook, boolean timerOutsideOfUnits) {
-    hooks = hooks == null ? new HashMap<>() : hooks;
+    hooks = hooks == null ? new HashMap<>(2) : hooks;
     hooks.put(hook, timerOutsideOfUnits);
   }
 

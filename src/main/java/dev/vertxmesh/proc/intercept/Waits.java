@@ -1,7 +1,6 @@
 package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
-import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.FutureTimer;
@@ -9,6 +8,7 @@ import dev.vertxmesh.platform.Leases;
 import dev.vertxmesh.platform.PendingReply;
 import dev.vertxmesh.platform.Timers;
 import dev.vertxmesh.platform.Wait;
+import dev.vertxmesh.platform.WorkerBatches;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
 import dev.vertxmesh.protocol.Addresses;
 import io.vertx.core.Closeable;
@@ -30,14 +30,17 @@ import java.util.function.Consumer;
  * Fails the timers and replies that a terminated instance waits for, so that it releases what it
  * holds. Thread-safe.
  *
- * <p>A loop may ignore the failure, and wait again. So each unit of work gets only a few further
- * failures. Its next wait never completes, and the SQL connections of its callbacks are released.
+ * <p>A loop may ignore the failure, and wait again. So each unit of work, and each SQL connection
+ * that it holds, gets only a few further failures. Its next wait never completes.
  */
 final class Waits {
 
   private static final String REASON =
       "cancelled, because this instance of the verticle has terminated";
   private static final int FURTHER_FAILURES = 2;
+
+  /** Stops a loop that takes a new connection after each failure. */
+  private static final int FAILURES_WITH_CONNECTIONS = 1_000;
 
   /** Whether this thread runs the callbacks of a failed wait, as opposed to those of stop(). */
   private static final ThreadLocal<Boolean> FAILING = ThreadLocal.withInitial(() -> false);
@@ -219,33 +222,39 @@ final class Waits {
           if (!wait.cancel()) {
             return;
           }
-          if (countRefusal(wait.context()) <= FURTHER_FAILURES) {
+          int refusals = countRefusal(wait, Waits.class);
+          if (refusals <= FURTHER_FAILURES) {
             fail(wait);
           } else {
-            abandon(wait);
+            WorkerBatches.afterEarlierTasks(() -> failOrAbandon(wait, refusals));
           }
         });
   }
 
-  private static int countRefusal(Context unit) {
-    return (int) Duplicates.locals(unit).merge(Waits.class, 1, (count, one) -> (int) count + 1);
+  /** A unit may have begun many transactions, each of which needs a failure to roll back. */
+  private static void failOrAbandon(Wait wait, int refusalsOfUnit) {
+    if (refusalsOfUnit <= FAILURES_WITH_CONNECTIONS
+        && Leases.heldBy(wait)
+            .filter(connection -> countRefusal(wait, connection) <= FURTHER_FAILURES)
+            .isPresent()) {
+      later(wait, () -> fail(wait));
+    } else {
+      wait.abandon();
+    }
+  }
+
+  private static int countRefusal(Wait wait, Object holder) {
+    return (int)
+        Duplicates.locals(wait.context()).merge(holder, 1, (count, one) -> (int) count + 1);
   }
 
   private static void fail(Wait wait) {
     FAILING.set(true);
     try {
-      if (!wait.fail(REASON)) {
-        abandon(wait);
-      }
+      wait.fail(REASON);
     } finally {
       FAILING.remove();
     }
-  }
-
-  /** The connections stay open until the undeployment, because stop() may need them. */
-  private static void abandon(Wait wait) {
-    wait.abandon();
-    CloseHooks.closed(wait.context()).onComplete(undeployed -> Leases.release(wait));
   }
 
   /** Runs {@code task} outside of any lock, and after the verticle has added its callbacks. */
