@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -25,10 +26,14 @@ import java.util.function.Supplier;
 public final class Gate {
 
   private static final String ABANDONED = "the actor has terminated, and is no longer waited for";
+  private static final AtomicReferenceFieldUpdater<Gate, Waits> WAITS =
+      AtomicReferenceFieldUpdater.newUpdater(Gate.class, Waits.class, "waits");
 
   private final Lifecycle<Envelope> lifecycle;
   private final Optional<Tenure> tenure;
-  private final Waits waits;
+
+  /** Null until its first use, to keep idle actors small. */
+  private volatile Waits waits;
 
   /** The context of the actor, from its start until its release. */
   private Part context;
@@ -68,7 +73,6 @@ public final class Gate {
   public Gate(boolean singleton, Optional<Tenure> tenure) {
     this.tenure = tenure;
     this.lifecycle = new Lifecycle<>(singleton);
-    this.waits = new Waits(lifecycle, this::isOpen);
   }
 
   public Optional<Tenure> tenure() {
@@ -133,7 +137,11 @@ public final class Gate {
         });
   }
 
+  /** Takes no lock, because Vert.x may hold those of a context. */
   Waits waits() {
+    if (waits == null) {
+      WAITS.compareAndSet(this, null, new Waits(lifecycle, this::isOpen));
+    }
     return waits;
   }
 
@@ -159,7 +167,7 @@ public final class Gate {
       }
       List<Closeable> hooks = new ArrayList<>();
       contexts().forEach(own -> hooks.addAll(own.hooks()));
-      waits.onTerminated(hooks);
+      waits().onTerminated(hooks);
     }
   }
 
