@@ -84,8 +84,6 @@ final class Scripted implements AutoCloseable {
 
   /** Supervises a verticle, whose first instance has the number 1. */
   ActorMesh supervise(Way way, Function<Instance, Future<?>> start) {
-    // The call creates two verticles that it discards.
-    starts.set(-2);
     ActorMesh actor = Mesh.create(vertx).supervise("web", () -> new Instance(way, start)).await();
     actor.running().await();
     return actor;
