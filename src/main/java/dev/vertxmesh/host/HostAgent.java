@@ -9,6 +9,7 @@ import dev.vertxmesh.host.service.ReplicaKeeper;
 import dev.vertxmesh.host.service.WorkingDirectories;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.host.state.HostRegistration;
+import dev.vertxmesh.host.state.LaunchedProc;
 import dev.vertxmesh.host.state.ProcPlan;
 import dev.vertxmesh.host.state.Procs;
 import dev.vertxmesh.host.state.Replica;
@@ -41,7 +42,10 @@ import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState;
+import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
+import dev.vertxmesh.protocol.ServiceMessages.FindUnshared;
+import dev.vertxmesh.protocol.ServiceMessages.Unshared;
 import dev.vertxmesh.protocol.ServiceMessages.UploadJar;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
@@ -51,6 +55,7 @@ import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.process.LaunchPlan;
+import dev.vertxmesh.runtime.process.LaunchedProcess;
 import dev.vertxmesh.runtime.process.OrphanReaper;
 import dev.vertxmesh.runtime.process.ProcessLauncher;
 import dev.vertxmesh.runtime.storage.JarCache;
@@ -426,6 +431,7 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
           .on(Action.DEPLOY, DeployService.class, new DeployingHost(vertx, options, jars)::onDeploy)
+          .on(Action.GET_SERVICE, FindUnshared.class, this::onFindUnshared)
           .on(Action.BEFORE_UPDATE, RunQuery.class, beforeUpdates::onQuery)
           .on(Action.FETCH_JAR, ReadJar.class, jars::onFetchJar)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)
@@ -588,6 +594,20 @@ public final class HostAgent extends AgentVerticle {
     private Set<String> usedDirectories() {
       return WorkingDirectories.usedBy(
           procs.live().stream().map(proc -> proc.plan().request()).toList());
+    }
+
+    private Future<Unshared> onFindUnshared(FindUnshared query) {
+      String mesh = ServiceMessages.procMesh(query.service());
+      List<LaunchedProc> replicas =
+          procs.of(mesh).stream().filter(proc -> !proc.hasExited()).toList();
+      Set<String> used =
+          WorkingDirectories.usedBy(replicas.stream().map(proc -> proc.plan().request()).toList());
+      List<Long> pids =
+          replicas.stream()
+              .flatMap(proc -> proc.process().stream())
+              .map(LaunchedProcess::pid)
+              .toList();
+      return Blocking.run(vertx, () -> new Unshared(workingDirectories.findUnshared(used, pids)));
     }
 
     private void removeUnusedFiles() {

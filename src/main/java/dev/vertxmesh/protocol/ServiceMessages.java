@@ -186,4 +186,18 @@ public final class ServiceMessages {
 
   /** Host agent → sender of {@link UploadJar}: the name by which requests refer to the jar. */
   public record Uploaded(String jar) {}
+
+  /**
+   * Deployer → host agent, as {@code get-service}: look for an {@link Unshared} file of the running
+   * replicas.
+   */
+  public record FindUnshared(String service) {
+
+    public FindUnshared {
+      NameRules.require("service", service);
+    }
+  }
+
+  /** A file that a service has written, and that another version could not share with it. */
+  public record Unshared(Optional<String> file) {}
 }

@@ -22,6 +22,8 @@ import dev.vertxmesh.protocol.ServiceControl.ServiceState;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.ServiceMessages.FindUnshared;
+import dev.vertxmesh.protocol.ServiceMessages.Unshared;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.registry.HostRecord;
@@ -213,31 +215,56 @@ public final class Deployer {
         });
   }
 
+  /**
+   * Unless the request names an order, an update is stop-first if the two versions would each save
+   * a copy of one file.
+   */
+  private Future<Target> resolveUpdate(
+      DeployService request, ServiceState current, List<HostRecord> hosts) {
+    return resolve(request, Optional.of(current.spec()), hosts)
+        .compose(
+            target ->
+                target.updates(current)
+                        && target.spec().startsFirst()
+                        && OptionTable.UPDATE_ORDER.of(request).isEmpty()
+                        && Stream.of(current.spec(), target.spec())
+                            .anyMatch(Target::hasOwnDirectory)
+                    ? askAll(
+                            hosts,
+                            Action.GET_SERVICE,
+                            new FindUnshared(target.service()),
+                            Unshared.class,
+                            QUERY_WAIT)
+                        .map(
+                            found -> found.stream().flatMap(one -> one.file().stream()).findFirst())
+                        .map(file -> file.map(target::stoppingFirstFor).orElse(target))
+                    : Future.succeededFuture(target));
+  }
+
   /** Adds a warning if the replicas do not fit into the memory of the hosts that answer. */
   private Future<Target> withMemoryAdvice(Target target, List<HostRecord> hosts) {
     Optional<Long> heap = target.spec().service().flatMap(ServiceDefinition::heapBytes);
     if (heap.isEmpty()) {
       return Future.succeededFuture(target);
     }
-    List<Future<HostState>> states =
-        hosts.stream().filter(one -> one.maxProcs() > 0).map(this::describe).toList();
-    return Future.join(states)
-        .otherwiseEmpty()
-        .map(all -> states.stream().filter(Future::succeeded).map(Future::result).toList())
+    return askAll(
+            hosts, Action.DESCRIBE_HOST, new DescribeHost(List.of()), HostState.class, PROC_TIMEOUT)
         .map(
             known -> MemoryAdvice.ofService(target.service(), target.replicas(), heap.get(), known))
         .map(warning -> warning.map(target::withWarning).orElse(target));
   }
 
-  private Future<HostState> describe(HostRecord other) {
-    return services
-        .transport()
-        .ask(
-            other.address(),
-            Action.DESCRIBE_HOST,
-            new DescribeHost(List.of()),
-            HostState.class,
-            PROC_TIMEOUT);
+  /** Asks the hosts that run procs, and returns the answers of those that give one. */
+  private <T> Future<List<T>> askAll(
+      List<HostRecord> hosts, Action action, Object query, Class<T> type, Duration timeout) {
+    List<Future<T>> answers =
+        hosts.stream()
+            .filter(one -> one.maxProcs() > 0)
+            .map(one -> services.transport().ask(one.address(), action, query, type, timeout))
+            .toList();
+    return Future.join(answers)
+        .otherwiseEmpty()
+        .map(all -> answers.stream().filter(Future::succeeded).map(Future::result).toList());
   }
 
   /**
@@ -257,7 +284,9 @@ public final class Deployer {
             : Future.succeededFuture(stored.map(ServiceState::atRest));
     return state.compose(
         current ->
-            resolve(request, current.map(ServiceState::spec), hosts)
+            current
+                .map(found -> resolveUpdate(request, found, hosts))
+                .orElseGet(() -> resolve(request, Optional.empty(), hosts))
                 .map(target -> target.preview(current)));
   }
 
@@ -337,7 +366,7 @@ public final class Deployer {
             state ->
                 !state.settled() || state.stopped()
                     ? retry()
-                    : resolve(request, Optional.of(state.spec()), hosts)
+                    : resolveUpdate(request, state, hosts)
                         .compose(target -> update(service, state, target)),
             retryIf(ErrorCode.NOT_FOUND::matches));
   }

@@ -1,5 +1,6 @@
 package dev.vertxmesh.service;
 
+import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.protocol.ControllerMessages.RollMesh;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
@@ -13,6 +14,7 @@ import dev.vertxmesh.protocol.ServiceMessages.Deployed;
 import dev.vertxmesh.protocol.service.OptionTable;
 import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.service.VersionResolver.Resolved;
+import dev.vertxmesh.service.artifact.ApplicationArchive;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,6 +80,21 @@ record Target(
         spec,
         uploaded,
         Stream.concat(warnings.stream(), Stream.of(warning)).toList());
+  }
+
+  /** The same target, stop-first because two of its versions could not share that file. */
+  Target stoppingFirstFor(String file) {
+    SpawnMesh stopFirst = spec.deployed(version, UpdateOrder.STOP_FIRST);
+    return new Target(service, version, stopFirst, uploaded, warnings)
+        .withWarning(
+            "the update is stop-first, because the service writes %s, which two running versions cannot share: write it to a subdirectory in which nothing is deployed, and deploy with --update-order start-first"
+                .formatted(LogText.escape(file)));
+  }
+
+  /** Whether the version has a working directory of its own. */
+  static boolean hasOwnDirectory(SpawnMesh spec) {
+    return spec.service().flatMap(OptionTable.FILES::of).isPresent()
+        || jarOf(spec).filter(jar -> jar.contains(ApplicationArchive.SUFFIX + "@")).isPresent();
   }
 
   /** Returns the specification that supplies the options omitted from a request, if any. */

@@ -14,7 +14,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +51,16 @@ class ServiceDataIT {
                 StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             String pid = "pid " + ProcessHandle.current().pid();
             byte[] text = (pid + " [" + Files.readString(orders) + "]").getBytes();
+            call.sendResponseHeaders(200, text.length);
+            call.getResponseBody().write(text);
+            call.close();
+          });
+          server.createContext("/save", call -> {
+            Path orders = Path.of("orders.txt");
+            String saved = Files.exists(orders) ? Files.readString(orders) : "";
+            Path draft = Files.writeString(Path.of("draft"), saved + "x");
+            Files.move(draft, orders, StandardCopyOption.ATOMIC_MOVE);
+            byte[] text = ("[" + saved.length() + "]").getBytes();
             call.sendResponseHeaders(200, text.length);
             call.getResponseBody().write(text);
             call.close();
@@ -153,6 +169,34 @@ class ServiceDataIT {
     assertThat(new ProcessBuilder("prlimit", pid, "--fsize=1000000").start().waitFor()).isZero();
     assertThat(deploy(1, "jar", 3))
         .contains("host alpha cannot store shop.jar in " + temporary, "free space there");
+  }
+
+  @Test
+  void updateLosesNothingThatWasSavedByRenaming() throws Exception {
+    start(LocalCluster.LAUNCHER).awaitUp();
+    deploy(0, "directory", 1);
+    List<String> confirmed = new CopyOnWriteArrayList<>();
+    Runnable save =
+        () ->
+            Optional.of(HttpLoad.once(ports.get("directory"), "/save"))
+                .filter(answer -> answer.startsWith("200"))
+                .ifPresent(confirmed::add);
+    save.run();
+    ScheduledExecutorService customer = Executors.newSingleThreadScheduledExecutor();
+    ScheduledFuture<?> saving = customer.scheduleWithFixedDelay(save, 0, 50, TimeUnit.MILLISECONDS);
+    String output;
+    try {
+      output = deploy(0, "directory", 2);
+      cluster.mesh(0, "rollback", "directory");
+      int before = confirmed.size();
+      await().atMost(RealCluster.GENEROUS).until(() -> confirmed.size() > before);
+      assertThat(saving.isDone()).isFalse();
+    } finally {
+      customer.shutdownNow();
+    }
+
+    assertThat(List.copyOf(confirmed)).doesNotHaveDuplicates();
+    assertThat(output).contains("the update is stop-first");
   }
 
   @ParameterizedTest(name = "from a temporary directory in memory: {0}")

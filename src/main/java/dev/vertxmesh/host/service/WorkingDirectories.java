@@ -172,6 +172,23 @@ public final class WorkingDirectories {
         .toList();
   }
 
+  /**
+   * Finds a file in these directories that two versions cannot share, as these processes use it.
+   */
+  public synchronized Optional<String> findUnshared(Set<String> used, List<Long> pids)
+      throws IOException {
+    Set<Path> logs = new HashSet<>();
+    pids.forEach(pid -> logs.addAll(OpenFiles.forAppending(pid)));
+    for (String name : used) {
+      Optional<Path> file =
+          new WorkingDirectory(open().resolve(name)).findUnshared(WorkingDirectory.TOP, logs);
+      if (file.isPresent()) {
+        return file.map(Path::toString);
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Deletes all but the application's data from the directories that are not {@code used}. */
   public synchronized Void removeUnused(Set<String> used, Instant now) throws IOException {
     for (Path directory : UserDirectory.list(open())) {

@@ -170,6 +170,34 @@ final class WorkingDirectory {
   }
 
   /**
+   * Finds a written file that another version gets only as a link of its own, which a save by
+   * renaming would break. A directory in which nothing is deployed is linked as a whole.
+   *
+   * @param logs the real paths of files that are open for appending, which works through a link
+   */
+  Optional<Path> findUnshared(Path directory, Set<Path> logs) throws IOException {
+    for (Path name : list(directory)) {
+      Path entry = resolve(name);
+      Optional<Path> found = Optional.empty();
+      try {
+        if (Files.isDirectory(entry, NOFOLLOW_LINKS) && !deployedBelow(name).isEmpty()) {
+          found = findUnshared(name, logs);
+        } else if (Files.isRegularFile(entry)
+            && !isUnchanged(name)
+            && !logs.contains(entry.toRealPath())) {
+          found = Optional.of(name);
+        }
+      } catch (NoSuchFileException renamed) {
+        found = Optional.of(name);
+      }
+      if (found.isPresent()) {
+        return found;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
    * Records the links among these names, and forgets those that no longer exist. One that a file
    * has replaced stays on record, so that its target goes when that file is deleted.
    */

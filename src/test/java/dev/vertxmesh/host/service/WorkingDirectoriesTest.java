@@ -8,6 +8,7 @@ import dev.vertxmesh.protocol.service.ServiceDefinition;
 import dev.vertxmesh.runtime.process.UserDirectory;
 import dev.vertxmesh.service.artifact.Jars;
 import java.io.IOException;
+import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -287,5 +290,35 @@ class WorkingDirectoriesTest {
     assertThat(prepare("one").resolve(".state.json.mesh-superseded")).hasContent("saved at 1");
     assertThat(prepare("one").resolve(FILE)).hasContent("one");
     assertThat(prepare("").resolve(".state.json.mesh-superseded")).doesNotExist();
+  }
+
+  private Optional<String> unshared(Path directory) throws IOException {
+    return directories.findUnshared(
+        Set.of(directory.getFileName().toString()), List.of(ProcessHandle.current().pid()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders.txt", "conf/orders.txt", "conf/seed"})
+  void aFileBesideDeployedOnesCannotBeShared(String name) throws IOException {
+    Path first = archive(1, "conf/seed=1");
+    append(first.resolve("data/orders.txt"), "1");
+    assertThat(unshared(first)).isEmpty();
+
+    saveByRenaming(first.resolve(name), 1);
+    assertThat(unshared(first)).contains(name);
+    assertThat(unshared(archive(2, "conf/seed=2"))).contains(name);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aLogThatIsOpenForAppendingIsShared() throws IOException {
+    Path first = archive(1);
+    try (Writer log =
+        Files.newBufferedWriter(append(first.resolve("app.log"), ""), StandardOpenOption.APPEND)) {
+      log.write("started");
+      assertThat(unshared(first)).isEmpty();
+      assertThat(unshared(archive(2))).isEmpty();
+    }
+    assertThat(unshared(first)).contains("app.log");
   }
 }
