@@ -17,8 +17,10 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -97,34 +99,47 @@ public final class TypedInterface {
     /**
      * Encodes the arguments of a proxy, which are null if there are none.
      *
-     * @return a {@link JsonText}, or a {@link JsonArray} if no argument needs a conversion
+     * @return a {@link JsonText}, or a {@link JsonArray} if no argument needs one
      */
     public Object encodeArguments(Object[] arguments) {
       if (result.check().isHopeless()) {
         String problem = result.check().problem().orElseThrow();
         throw new IllegalArgumentException(name + " cannot return its result: " + problem);
       }
-      int plain = 0;
-      while (plain < parameters.size() && parameters.get(plain).isPlain(arguments[plain])) {
-        plain++;
+      List<Object> tree = new ArrayList<>(parameters.size());
+      for (int index = 0; index < parameters.size() && tree.size() == index; index++) {
+        Object given = arguments[index];
+        Optional.ofNullable(argument(index, "encoded", one -> one.withoutText(given)))
+            .ifPresent(tree::add);
       }
-      if (plain == parameters.size()) {
-        return plain == 0 ? new JsonArray() : JsonArray.of(arguments);
+      if (tree.size() == parameters.size()) {
+        return new JsonArray(tree);
       }
       JsonText[] body = new JsonText[parameters.size()];
-      for (int index = 0; index < body.length; index++) {
-        try {
-          body[index] = parameters.get(index).encodeArgument(arguments[index]);
-        } catch (IllegalArgumentException refused) {
-          throw failure("argument " + (index + 1), "encoded", refused);
-        }
-      }
+      Arrays.setAll(body, at -> argument(at, "encoded", one -> one.encodeArgument(arguments[at])));
       return JsonText.arrayOf(body);
     }
 
     public Object[] decodeArguments(Object body, Peer caller) {
-      Object array = body == null ? new JsonArray() : body;
-      return values.parse(array, caller, parser -> readArguments(parser, caller));
+      if (body instanceof JsonText) {
+        return values.parse(body, caller, parser -> readArguments(parser, caller));
+      } else if ((body == null ? new JsonArray() : body) instanceof JsonArray array
+          && array.size() == parameters.size()) {
+        Object[] arguments = new Object[parameters.size()];
+        Arrays.setAll(
+            arguments,
+            at -> argument(at, "decoded", one -> one.decode(array.getValue(at), caller)));
+        return arguments;
+      }
+      throw wrongBody();
+    }
+
+    private <T> T argument(int index, String verb, Function<TypedValues.Converter, T> conversion) {
+      try {
+        return conversion.apply(parameters.get(index));
+      } catch (IllegalArgumentException refused) {
+        throw failure("argument " + (index + 1), verb, refused);
+      }
     }
 
     private Object[] readArguments(JsonParser parser, Peer caller) throws IOException {
@@ -137,11 +152,7 @@ public final class TypedInterface {
         if (parser.nextToken() == JsonToken.END_ARRAY) {
           throw wrongBody();
         }
-        try {
-          arguments[index] = parameters.get(index).decodeAt(parser, caller);
-        } catch (IllegalArgumentException refused) {
-          throw failure("argument " + (index + 1), "decoded", refused);
-        }
+        arguments[index] = argument(index, "decoded", one -> one.decodeAt(parser, caller));
         // A deserializer of the application need not read its value to the end.
         while (parser.getParsingContext() != array && !parser.getParsingContext().inRoot()) {
           parser.nextToken();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -23,7 +24,7 @@ import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
 import dev.vertxmesh.protocol.JsonText;
 import io.vertx.core.json.EncodeException;
-import java.io.ByteArrayOutputStream;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -128,6 +129,9 @@ final class TypedValues {
     private final boolean isUntyped;
     private final String remedy;
 
+    /** Null for any other type. */
+    private final FlatRecord flat;
+
     /** Whether it is {@code Void} or Kotlin's {@code Unit}. */
     private final boolean isNothing;
 
@@ -146,6 +150,7 @@ final class TypedValues {
           type.isPrimitive() ? ClassUtil.wrapperType(type.getRawClass()) : type.getRawClass();
       this.isNothing = boxed == Void.class || boxed.getName().equals("kotlin.Unit");
       this.nothing = isNothing ? KotlinClasses.instance(boxed).orElse(null) : null;
+      this.flat = FlatRecord.of(type, layouts).orElse(null);
       this.losses = usual.losses.checkOf(type);
       this.isUntyped = ValueClasses.isUntyped(type);
       this.remedy = check.problem().map("; "::concat).orElse("");
@@ -155,19 +160,20 @@ final class TypedValues {
       return check;
     }
 
-    /**
-     * Whether a value is immutable and its own JSON, so that it needs no conversion. The codec of a
-     * string would replace half of a surrogate pair.
-     */
+    /** Whether a value is immutable and its own JSON, so that it needs no conversion. */
     boolean isPlain(Object value) {
       if (value instanceof Number number) {
         return (boxed == number.getClass() || boxed == Number.class || boxed == Object.class)
             && PLAIN_NUMBERS.contains(number.getClass())
             && Double.isFinite(number.doubleValue());
       }
-      return value != null
-          && (boxed == Object.class || boxed == value.getClass())
-          && (value instanceof Boolean || (value instanceof String text && !hasSurrogate(text)));
+      return (value instanceof String || value instanceof Boolean)
+          && (boxed == Object.class || boxed == value.getClass());
+    }
+
+    /** The JSON of a value that is plain or a flat record; otherwise null. */
+    Object withoutText(Object value) {
+      return flat != null && value != null ? flat.write(value) : isPlain(value) ? value : null;
     }
 
     /** Refuses what the verticle could not read: a part with a problem must be null or empty. */
@@ -178,10 +184,13 @@ final class TypedValues {
     }
 
     Object encodeResult(Object value, Peer peer) {
-      if (value == null || isNothing || isPlain(value)) {
+      // The codec of a string would replace half of a surrogate pair.
+      if (value == null
+          || isNothing
+          || (isPlain(value) && !(value instanceof String text && hasSurrogate(text)))) {
         return isNothing ? null : value;
       }
-      return peer == Peer.PROXY ? encode(value) : show(value);
+      return peer == Peer.JSON ? show(value) : flat != null ? flat.write(value) : encode(value);
     }
 
     /** What a proxy sends and gets. */
@@ -235,9 +244,12 @@ final class TypedValues {
 
     /** Reads a {@link JsonText} or a tree. */
     Object decode(Object json, Peer peer) {
-      return isNothing
-          ? nothing
-          : isPlain(json) ? json : parse(json, peer, parser -> decodeAt(parser, peer));
+      if (isNothing || isPlain(json)) {
+        return isNothing ? nothing : json;
+      }
+      Object record =
+          flat != null && json instanceof JsonObject fields ? flat.read(fields.getMap()) : null;
+      return record != null ? record : parse(json, peer, parser -> decodeAt(parser, peer));
     }
 
     /** Reads the value that begins at the current token. */
@@ -311,7 +323,7 @@ final class TypedValues {
   }
 
   private JsonText write(ObjectWriter writer, Object value) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(0);
+    ByteArrayBuilder bytes = new ByteArrayBuilder(256);
     try (JsonGenerator tokens = GENERATORS.createGenerator(bytes).setCodec(usual.forJson)) {
       writer.writeValue(new JsonTokens.ExactNumbers(tokens), value);
     } catch (Exception | LinkageError | StackOverflowError refused) {

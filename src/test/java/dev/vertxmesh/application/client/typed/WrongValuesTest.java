@@ -37,6 +37,8 @@ class WrongValuesTest extends ValuesTestBase {
 
     Future<Order> order(Order value);
 
+    Future<Fee> fee(Fee value);
+
     Future<Payment> payment(Payment value);
 
     Future<Built> built(Built value);
@@ -210,6 +212,24 @@ class WrongValuesTest extends ValuesTestBase {
 
     assertFails(() -> fromProxy("range", "{'min':-3,'max':5}"), "out of range");
     assertFails(() -> fromProxy("money", "{'amount':-3}"), "a negative amount");
+  }
+
+  record Fee(String reason, int cents) {
+    Fee {
+      if (cents < 0) {
+        throw new IllegalArgumentException("a negative fee");
+      }
+    }
+  }
+
+  @Test
+  void flatRecordFollowsTheSameRules() {
+    assertArrives("fee", new Fee("late", 1200), "{'reason':'late','cents':1200}");
+    assertArrives("fee", new Fee(null, 0), "{'reason':null,'cents':0}");
+    assertThat(receive("fee", "{'reason':1}")).isEqualTo(new Fee("1", 0));
+    assertFails(() -> receive("fee", "{'cent':1200}"), "'cent'");
+    assertFails(() -> receive("fee", "{'cents':-3}"), "a negative fee");
+    assertFails(() -> receive("fee", "{'cents':4294967296}"), "at /cents");
   }
 
   record Failed(Exception reason) {}
