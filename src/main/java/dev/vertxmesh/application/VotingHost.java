@@ -291,6 +291,10 @@ final class VotingHost {
   }
 
   Future<Void> offer(OfferedVerticle offer) {
+    return new SoleOffer(vertx, settings, options).submit(offer.spec(), () -> add(offer));
+  }
+
+  private Future<Void> add(OfferedVerticle offer) {
     return onContext(
         () -> {
           offers.add(offer);

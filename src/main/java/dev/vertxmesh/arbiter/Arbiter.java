@@ -16,8 +16,8 @@ public interface Arbiter {
 
   /**
    * Returns a new arbiter that keeps its records in memory, for an application with one JVM and for
-   * tests. It decides only among those who share the returned object: <b>two JVMs that use it both
-   * run every singleton</b>.
+   * tests. It decides only among those who share the returned object: <b>two JVMs that share no
+   * cluster both run every singleton</b>. In one cluster, the later call for a name fails.
    */
   static Arbiter alone() {
     return new MemoryArbiter();
