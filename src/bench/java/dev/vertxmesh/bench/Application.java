@@ -41,6 +41,7 @@ final class Application implements AutoCloseable {
     SINGLETON(VertxApplicationMain.class),
     /** A singleton that gets plain requests instead of asks. */
     PLAIN_SINGLETON(VertxApplicationMain.class),
+    BAD_INPUT(VertxApplicationMain.class),
     MANY_SINGLETONS(VertxApplicationMain.class),
     SPREAD(VertxApplicationMain.class),
     PER_KEY(VertxApplicationMain.class),

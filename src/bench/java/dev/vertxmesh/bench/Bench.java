@@ -56,6 +56,7 @@ public final class Bench {
           new ArbiterLoadJob(),
           new ShardingJob(),
           new SuperviseJob(),
+          new BadInputJob(),
           new LocalAskJob(),
           new OverheadJob(),
           new AdoptionJob(),

@@ -197,6 +197,10 @@ enum Goal {
   J45_CPU(Target.ratioAtMost(1.2)),
   /** Such calls a second in three JVMs: over Pekko's. */
   J45_RATE(Target.ratioAtLeast(2)),
+  /** Bad messages, until a good one is answered: over as many plain redeployments. */
+  J48_TIME(Target.ratioAtMost(5)),
+  /** The kilobytes that are logged meanwhile. */
+  J48_LOG(Target.valueAtMost(100)),
   /** The starts of a key in a rolling update, or in half of one and its rollback: the mean. */
   J41_MEAN(Target.valueAtMost(1.1)),
   /** The most starts of any key. */

@@ -122,6 +122,10 @@ final class Peer {
     return name;
   }
 
+  long logBytes() throws IOException {
+    return Files.size(log);
+  }
+
   long pid() {
     return process.pid();
   }

@@ -193,6 +193,13 @@ final class PublishedTables {
               "Pekko",
               VersionsJob.metrics().map(metric -> new Row(metric, name, metric)).toList());
       case "outage" -> outage();
+      case "bad-input" ->
+          comparison(
+              "vertx-mesh",
+              "plain redeployments",
+              Stream.of(BadInputJob.CASTS, BadInputJob.PLAIN)
+                  .map(way -> new Row(way, name, way + BadInputJob.ANSWERED))
+                  .toList());
       case "key-restart" -> comparison("20,000 keys", "10 keys", KEY_RESTART);
       case "scale" -> comparison("1,000,000 actors", "100,000 actors", SCALE);
       case "names" -> values(NAMES);

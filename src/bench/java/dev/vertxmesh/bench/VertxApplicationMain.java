@@ -113,6 +113,7 @@ public final class VertxApplicationMain {
               .map(mesh -> actors = mesh);
       case PLAIN_SINGLETON ->
           Mesh.create(vertx).singleton("billing", Plain::new).compose(ActorMesh::running);
+      case BAD_INPUT -> Future.succeededFuture();
       case MANY_SINGLETONS -> singletons.start(Actor::new);
       case SPREAD ->
           Mesh.create(vertx)
@@ -171,6 +172,8 @@ public final class VertxApplicationMain {
       case GapProbe.FINISH -> probe.finish();
       case LocalVerticles.REQUEST -> local.request(args);
       case LocalVerticles.RESTART -> local.restart(args);
+      case BadMessages.REDEPLOY -> new BadMessages(vertx, args).redeploy();
+      case BadMessages.SEND -> new BadMessages(vertx, args).send();
       case ManySingletons.SHARE -> singletons.share();
       case ManySingletons.LOAD -> singletons.load();
       case ManySingletons.UNLOAD -> singletons.unload();
