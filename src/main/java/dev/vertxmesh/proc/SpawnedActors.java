@@ -539,18 +539,18 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
       notifyChange(states.writeOff(live(ranks), stopped(ranks, requested.cause())));
       return;
     }
-    // The stop would hide a failure that waits for its turn. Thousands would delay it, however.
-    ranks.stream()
-        .filter(queuedFailures::containsKey)
-        .limit(AgentQueue.TASKS_PER_TURN)
-        .forEach(this::reportQueuedFailure);
+    // The stop would hide a failure that waits for its turn, which terminates its rank anyway.
+    if (spawn.staysAvailable()) {
+      ranks.stream().forEach(this::reportQueuedFailure);
+    }
+    Ranks failing = Ranks.of(ranks.stream().filter(queuedFailures::containsKey).toArray());
     Stop stop =
         spawn
             .service()
             .flatMap(OptionTable.STOP_TIMEOUT::of)
             .map(requested::forRequests)
             .orElse(requested);
-    Ranks live = live(ranks);
+    Ranks live = live(ranks).minus(failing);
     Ranks deployed = deployed(ranks);
     if (deployed.isEmpty()) {
       return;
