@@ -170,7 +170,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
    */
   Stream<String> unready() {
     // A key that fails says nothing about its JVM.
-    return anySpawn().filter(Spawn::hasKeys).isPresent() || System.nanoTime() - excusedUntil < 0
+    return anySpawn().filter(Spawn::hasKeys).isPresent() || isAfterBadInput()
         ? Stream.empty()
         : report(ranks()).states().stream().flatMap(report -> whyUnready(report).stream());
   }
@@ -612,7 +612,7 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     if (!spawn.inherited().isComplete()) {
       spawn.gates().holdUntil(ended, spawn.inherited());
     }
-    Map<Integer, Unprocessed<Envelope>> inboxes =
+    Map<Integer, Unprocessed<InboxMessage>> inboxes =
         listener.router().onEnd(end, rank -> spawn.gate(rank).lifecycle());
     if (!inboxes.isEmpty()) {
       spawn
@@ -623,21 +623,40 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     }
   }
 
-  /** Gives the successors that have just started the inboxes of their predecessors. */
-  private void handOver(Ranks changed) {
+  /**
+   * Gives the successors that have just started the inboxes of their predecessors.
+   *
+   * @return the ranks that are reported later. After bad input, more may be queued, and senders
+   *     that learn of each successor would resend all their messages in vain
+   */
+  private Ranks handOver(Ranks changed) {
+    Ranks.Builder later = Ranks.builder();
     for (RankReport report : report(changed.intersect(handover.ranks())).states()) {
       if (report.state().status() == Status.RUNNING) {
-        handover.handOver(report.ranks(), this::redeliver);
+        handover.handOver(
+            report.ranks(),
+            (rank, inherited) -> {
+              Future<?> posted = redeliver(rank, inherited);
+              if (!posted.isComplete() && isAfterBadInput()) {
+                later.add(rank);
+                posted.onComplete(done -> onChange(Ranks.of(rank)));
+              }
+            });
       }
     }
+    return later.build();
   }
 
-  private void redeliver(int rank, List<InboxMessage> inherited) {
+  private boolean isAfterBadInput() {
+    return System.nanoTime() - excusedUntil < 0;
+  }
+
+  private Future<?> redeliver(int rank, List<InboxMessage> inherited) {
     Spawn spawn = spawnOf(rank).spawn();
     Ranks ranks = Ranks.of(rank);
     String reason =
         "its start() has registered no consumer or no codec for the inbox of its predecessor";
-    listener
+    return listener
         .router()
         .redeliver(mesh, this, rank, inherited)
         .onSuccess(
@@ -654,10 +673,8 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
       changes = Optional.of(Ranks.builder());
       agent.context().runOnContext(turn -> reportPendingChanges());
     }
-    changes.get().addAll(changed);
-    if (!handover.isEmpty()) {
-      handOver(changed);
-    }
+    Ranks later = handover.isEmpty() ? Ranks.none() : handOver(changed);
+    changes.get().addAll(changed.minus(later));
   }
 
   /** A release changes no state, so it is reported only to the controller, which waits for it. */

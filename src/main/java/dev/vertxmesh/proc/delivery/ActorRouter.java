@@ -261,9 +261,7 @@ public final class ActorRouter {
    */
   public Future<Integer> redeliver(
       String mesh, Recipients recipients, int rank, List<InboxMessage> inherited) {
-    Inbox inbox = inboxOf(mesh, recipients, rank, false);
-    List<Future<Boolean>> sent = inherited.stream().map(inbox::inherit).toList();
-    return Future.all(sent).map(all -> (int) sent.stream().filter(one -> !one.result()).count());
+    return inboxOf(mesh, recipients, rank, false).inherit(inherited);
   }
 
   /** Keeps the senders in this JVM from reaching instances that are about to be stopped. */
@@ -283,9 +281,9 @@ public final class ActorRouter {
    *
    * @return the unprocessed messages, by rank
    */
-  public Map<Integer, Unprocessed<Envelope>> onEnd(
+  public Map<Integer, Unprocessed<InboxMessage>> onEnd(
       MeshEvent end, IntFunction<Lifecycle<Envelope>> lifecycles) {
-    Map<Integer, Unprocessed<Envelope>> unprocessed = new LinkedHashMap<>();
+    Map<Integer, Unprocessed<InboxMessage>> unprocessed = new LinkedHashMap<>();
     Map<Delivery, Ranks.Builder> lost = new LinkedHashMap<>();
     for (int rank : end.ranks().stream().toArray()) {
       Inbox inbox = inboxes.remove(lifecycles.apply(rank));

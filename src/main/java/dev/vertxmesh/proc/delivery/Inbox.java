@@ -28,6 +28,7 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ReplyFailures;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -35,6 +36,7 @@ import io.vertx.core.eventbus.ReplyException;
 import java.lang.ref.Cleaner;
 import java.lang.ref.Cleaner.Cleanable;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -72,6 +74,27 @@ final class Inbox implements LocalInbox {
           "its reply was dropped, because unread replies have reached the memory limit of its"
               + " JVM: keep fewer calls open, or give it more heap");
 
+  private static final int FIRST_PORTION = 4;
+
+  /** After this time, all inherited messages are posted, so that they are counted and time out. */
+  private static final long INHERITANCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** The messages of a predecessor. The memory of those that are left is still counted. */
+  private static final class Inheritance {
+    private final long due = System.nanoTime() + INHERITANCE_NANOS;
+    private final List<Future<Boolean>> sent = new ArrayList<>();
+    private final Promise<Void> over = Promise.promise();
+    private List<InboxMessage> left;
+
+    Inheritance(List<InboxMessage> messages) {
+      left = messages;
+    }
+
+    int lost() {
+      return (int) sent.stream().filter(one -> !one.result()).count();
+    }
+  }
+
   /**
    * What the inboxes of a proc share.
    *
@@ -100,6 +123,12 @@ final class Inbox implements LocalInbox {
   private final Budget.Account account;
   private Iterable<?> tracked;
   private long posted;
+
+  /** Null unless inherited messages wait. They precede all further ones. */
+  private volatile Inheritance inheritance;
+
+  /** The number of the latest ask that was answered. */
+  private long latestAnswered;
 
   /** The confirmed casts that wait within a shard, oldest first; null until there is one. */
   private Set<Envelope> kept;
@@ -156,7 +185,7 @@ final class Inbox implements LocalInbox {
       long timeoutMillis,
       Consumer<Outcome> sender) {
     Iterable<?> consumers = consumers();
-    if (retired || !lifecycle.admitsMessages() || !isDirect(consumers)) {
+    if (retired || inheritance != null || !lifecycle.admitsMessages() || !isDirect(consumers)) {
       return false;
     }
     Delivery delivery =
@@ -172,6 +201,7 @@ final class Inbox implements LocalInbox {
 
   /** Sends a message, or else returns the limit that prevents it. */
   synchronized Optional<Limit> deliver(Delivery delivery) {
+    postInheritance(true);
     Optional<Limit> reached = limitFor(delivery);
     if (reached.isEmpty()) {
       send(delivery, consumers());
@@ -180,9 +210,54 @@ final class Inbox implements LocalInbox {
   }
 
   /**
-   * Sends a predecessor's message, regardless of the limits. Completes with false if it is lost.
+   * Sends a predecessor's messages, regardless of the limits. The next of them may fail this
+   * instance too, so they follow in growing portions, and a restart costs only those of one.
+   *
+   * @return how many casts are lost, once all messages are posted or reclaimed
    */
-  synchronized Future<Boolean> inherit(InboxMessage message) {
+  synchronized Future<Integer> inherit(List<InboxMessage> messages) {
+    postInheritance(true);
+    Inheritance taken = new Inheritance(messages);
+    inheritance = taken;
+    postInheritance(false);
+    if (inheritance != null) {
+      shared.timer().watch(taken.due);
+    }
+    return taken.over.future().compose(over -> Future.all(taken.sent)).map(all -> taken.lost());
+  }
+
+  /** Posts all inherited messages, or else portions of them until some are queued. */
+  private synchronized void postInheritance(boolean all) {
+    Inheritance taken = inheritance;
+    if (taken == null) {
+      return;
+    }
+    do {
+      int portion = Math.min(taken.left.size(), FIRST_PORTION + taken.sent.size());
+      taken.left.subList(0, portion).forEach(message -> taken.sent.add(postInherited(message)));
+      taken.left = taken.left.subList(portion, taken.left.size());
+    } while (!taken.left.isEmpty() && (all || lifecycle.queueDepth() == 0));
+    if (taken.left.isEmpty()) {
+      endInheritance();
+    }
+  }
+
+  /** Returns the inherited messages that were not posted. */
+  private List<InboxMessage> endInheritance() {
+    Inheritance ended = inheritance;
+    if (ended == null) {
+      return List.of();
+    }
+    inheritance = null;
+    ended.over.complete();
+    return ended.left;
+  }
+
+  /** Completes with false if the message is lost. */
+  private Future<Boolean> postInherited(InboxMessage message) {
+    if (!message.dequeue()) {
+      return Future.succeededFuture(true);
+    }
     Envelope inherited;
     try {
       inherited =
@@ -483,6 +558,7 @@ final class Inbox implements LocalInbox {
   /** Returns whether the caller is the one to report the outcome of this ask. */
   private boolean close(Envelope envelope) {
     synchronized (lifecycle) {
+      latestAnswered = Math.max(latestAnswered, envelope.number);
       return lifecycle.settle(envelope) && asks.remove(envelope);
     }
   }
@@ -500,6 +576,11 @@ final class Inbox implements LocalInbox {
 
   /** Fails the asks whose deadline has passed. Queued ones count until their turn has come. */
   void expire(long now) {
+    if (inheritance != null && now - inheritance.due < 0) {
+      shared.timer().watch(inheritance.due);
+    } else if (inheritance != null) {
+      postInheritance(true);
+    }
     Map<Envelope, Outcome> expired = new LinkedHashMap<>();
     synchronized (lifecycle) {
       if (asks.size() == 0) {
@@ -508,7 +589,10 @@ final class Inbox implements LocalInbox {
       for (Envelope ask : asks.stream().filter(one -> now - one.deadlineNanos() >= 0).toList()) {
         asks.remove(ask);
         ask.timedOut = true;
-        nanosInVain = Math.max(nanosInVain, ask.nanosLeftIfLate);
+        // If a later ask was answered, it was not the queue that has cost this one its answer.
+        if (ask.number > latestAnswered) {
+          nanosInVain = Math.max(nanosInVain, ask.nanosLeftIfLate);
+        }
         expired.put(ask, ask.isQueued() ? timedOut(ask).notDelivered() : timedOut(ask));
         if (ask.running != null) {
           countUntil(ask, ask.running);
@@ -600,6 +684,7 @@ final class Inbox implements LocalInbox {
 
   /** Declines all further offers. */
   synchronized void retire() {
+    postInheritance(true);
     retired = true;
     turns.onStopping();
   }
@@ -625,7 +710,7 @@ final class Inbox implements LocalInbox {
   /**
    * Returns what a terminated instance has not begun, and passes its other asks to {@code lost}.
    */
-  Unprocessed<Envelope> reclaim(Consumer<Delivery> lost) {
+  Unprocessed<InboxMessage> reclaim(Consumer<Delivery> lost) {
     synchronized (this) {
       retired = true;
       tracked = null;
@@ -651,7 +736,9 @@ final class Inbox implements LocalInbox {
     unprocessed.messages().forEach(Envelope::ignoreReplies);
     begun.forEach(Envelope::ignoreReplies);
     begun.stream().map(Envelope::ask).forEach(lost);
-    return unprocessed;
+    List<InboxMessage> all = new ArrayList<>(unprocessed.messages());
+    all.addAll(endInheritance());
+    return new Unprocessed<>(all, unprocessed.overtakenCasts());
   }
 
   // Counts
@@ -669,6 +756,9 @@ final class Inbox implements LocalInbox {
     int depth = lifecycle.queueDepth();
     if (change > 0 ? depth == 1 : depth > 0) {
       progressAt = System.nanoTime();
+    }
+    if (change < 0 && depth == 0 && inheritance != null) {
+      onAgent(() -> postInheritance(false));
     }
   }
 

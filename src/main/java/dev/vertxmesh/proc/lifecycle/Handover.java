@@ -156,9 +156,9 @@ public final class Handover {
     return withCasts;
   }
 
-  /** Passes the inboxes of {@code running} to {@code successors}, by rank. */
+  /** Passes the inboxes of {@code running} to {@code successors}, which dequeue the messages. */
   public void handOver(Ranks running, BiConsumer<Integer, List<InboxMessage>> successors) {
-    keptFor(running).forEach(entry -> release(remove(entry, running)).forEach(successors));
+    keptFor(running).forEach(entry -> remove(entry, running).forEach(successors));
     checkEmpty();
   }
 
@@ -360,7 +360,6 @@ public final class Handover {
     Ranks.Builder asked = Ranks.builder();
     for (Kept entry : entries) {
       entry.inboxes.keySet().forEach(asked::add);
-      entry.inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
     }
     Ranks wanted = asked.build();
     if (wanted.isEmpty()) {
@@ -397,6 +396,7 @@ public final class Handover {
   }
 
   private void checkDue() {
+    due.forEach(entry -> entry.inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire)));
     Map<String, List<Kept>> byController =
         due.stream().collect(Collectors.groupingBy(entry -> entry.spawn.controller()));
     due.clear();
@@ -416,7 +416,8 @@ public final class Handover {
   }
 
   private Future<?> discard(Kept entry, Ranks unwanted, boolean mayResend) {
-    Map<Integer, List<InboxMessage>> inboxes = release(remove(entry, unwanted));
+    Map<Integer, List<InboxMessage>> inboxes = remove(entry, unwanted);
+    inboxes.values().forEach(inbox -> inbox.removeIf(message -> !message.dequeue()));
     if (inboxes.isEmpty()) {
       return Future.succeededFuture();
     }
@@ -462,14 +463,6 @@ public final class Handover {
       scheduler.cancel(timer);
     }
     return removed;
-  }
-
-  /** Omits the asks that have timed out, and frees the memory that all messages count for. */
-  private static Map<Integer, List<InboxMessage>> release(
-      Map<Integer, List<InboxMessage>> inboxes) {
-    inboxes.values().forEach(inbox -> inbox.removeIf(Handover::expire));
-    inboxes.values().forEach(inbox -> inbox.forEach(message -> message.setQueued(false)));
-    return inboxes;
   }
 
   private static boolean expire(InboxMessage message) {

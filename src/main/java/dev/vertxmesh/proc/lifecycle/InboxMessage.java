@@ -35,6 +35,13 @@ public abstract class InboxMessage {
   /** Called when the message has entered a queue, and when it has left the last one. */
   protected void setQueued(boolean queued) {}
 
+  /** Takes it from the queue of a handover, and returns whether it is still wanted. */
+  public final boolean dequeue() {
+    boolean expired = expire();
+    setQueued(false);
+    return !expired;
+  }
+
   /** Whether Vert.x or an interceptor may have dropped it on its way to the handler. */
   protected boolean mayBeLost() {
     return false;
