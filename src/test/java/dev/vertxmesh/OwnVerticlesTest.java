@@ -250,6 +250,8 @@ class OwnVerticlesTest {
                       .onFailure(failure::tryComplete)));
 
       assertThat(await(failure.future()).cause().message()).contains(cause);
+      await(Mesh.create(own).withdraw("unsupplied"));
+      await(Future.future(Mesh.create(own).readiness()));
     } finally {
       await(own.close());
     }

@@ -135,9 +135,12 @@ final class ActorHost implements ActorGroup.Listener {
     return anyFailed;
   }
 
-  /** Describes the actors that have failed, or are starting. */
+  /** Describes the actors that have failed, or are starting, unless they are withdrawn. */
   List<String> failures() {
-    return groups.values().stream().flatMap(ActorGroup::unready).toList();
+    return groups.values().stream()
+        .filter(group -> offers.map(offered -> offered.has(group.mesh())).orElse(true))
+        .flatMap(ActorGroup::unready)
+        .toList();
   }
 
   /** The meshes with an instance that still runs after its stop deadline, and is not abandoned. */

@@ -44,6 +44,10 @@ public final class OfferedVerticles {
     withdrawing.add(mesh);
   }
 
+  boolean has(String mesh) {
+    return offers.containsKey(mesh);
+  }
+
   boolean isGivingUp(String mesh) {
     return leaving || withdrawing.contains(mesh);
   }
