@@ -1,10 +1,14 @@
 package dev.vertxmesh.platform;
 
 import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.spi.context.storage.ContextLocal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** The duplicated contexts that Vert.x creates for each request, message and periodic tick. */
 public final class Duplicates {
@@ -29,6 +33,43 @@ public final class Duplicates {
   /** The data that a context shares neither with its original nor with other duplicates. */
   public static Map<Object, Object> locals(Context context) {
     return ContextInternal.LOCAL_MAP.get(context, () -> new ConcurrentHashMap<>(2));
+  }
+
+  /**
+   * Returns what gives another duplicate the locals that interceptors and tracers have left on the
+   * current one.
+   */
+  public static Consumer<Context> captureLocals() {
+    Context source = Vertx.currentContext();
+    Consumer<Context> all = none -> {};
+    if (isDuplicate(source)) {
+      for (ContextLocal<?> local : ((ContextInternal) source).owner().contextLocals()) {
+        all = local == UNIT ? all : capture(local, source, all);
+      }
+    }
+    return all;
+  }
+
+  private static <T> Consumer<Context> capture(
+      ContextLocal<T> local, Context source, Consumer<Context> others) {
+    T value = local.get(source);
+    return value == null ? others : others.andThen(target -> local.put(target, value));
+  }
+
+  /**
+   * Runs {@code work} on a duplicate of the current context. That loses its locals when the work
+   * completes, because the timers and consumers that the work has created keep it.
+   */
+  public static Future<?> during(Supplier<Future<?>> work) {
+    ContextInternal duplicate = ContextInternal.current().duplicate();
+    ContextInternal previous = duplicate.beginDispatch();
+    try {
+      return work.get()
+          .onComplete(
+              done -> duplicate.owner().contextLocals().forEach(local -> local.remove(duplicate)));
+    } finally {
+      duplicate.endDispatch(previous);
+    }
   }
 
   /** The unit of work of a duplicate, or null. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.ActorSpec;
+import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
@@ -13,11 +14,15 @@ import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.Threading;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.metrics.MeshMetrics;
+import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.platform.Duplicates;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.sdk.trace.data.SpanData;
+import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonArray;
@@ -25,13 +30,20 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.core.tracing.TracingPolicy;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an application's own tracer and registry see of its typed calls and its jobs. */
 @Tag("slow")
@@ -143,6 +155,85 @@ class ObservedCallsTest {
     assertThat(spans.finished("SERVER Billing.book").getParentSpanId())
         .isEqualTo(caller.getSpanId());
     assertThat(spans.all()).extracting(SpanData::getName).doesNotContain("ask billing");
+  }
+
+  @ParameterizedTest(name = "typed: {0}")
+  @ValueSource(booleans = {false, true})
+  void entityAndItsStartContinueTheTraceOfTheCall(boolean typed) {
+    Billing last = mesh.supervise("last", this::billing).await().proxy(Billing.class);
+    Function<Context, Future<?>> serve =
+        context ->
+            typed
+                ? MeshContext.of(context).serve(Billing.class, last)
+                : vertx
+                    .eventBus()
+                    .localConsumer(
+                        MeshContext.of(context).inbox(),
+                        call -> last.book(2).onSuccess(call::reply))
+                    .completion();
+    EntityMesh wallets =
+        mesh.onDemand(
+                "wallets", id -> context -> last.book(3).compose(paid -> serve.apply(context)))
+            .await();
+
+    SpanData front =
+        inATrace(
+            () ->
+                typed
+                    ? wallets.proxy(Billing.class, "ada").book(5)
+                    : wallets.ask("ada", "book", Long.class));
+
+    assertThat(spans.finished("CLIENT Billing.book", typed ? 3 : 2))
+        .extracting(SpanData::getTraceId)
+        .containsOnly(front.getTraceId());
+    assertThat(spans.finished("SERVER start wallets").getTraceId()).isEqualTo(front.getTraceId());
+  }
+
+  @Test
+  void eachCallOfAnEntityHasItsOwnLocalsAndOnlyTheStartThoseOfTheFirst() {
+    vertx
+        .eventBus()
+        .addInboundInterceptor(
+            delivery -> {
+              Optional.ofNullable(delivery.message().headers().get("request"))
+                  .ifPresent(id -> Duplicates.locals(Vertx.currentContext()).put("request", id));
+              delivery.next();
+            });
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+    Promise<Context> ofStart = Promise.promise();
+    Function<Context, String> describe =
+        own ->
+            Duplicates.locals(Vertx.currentContext()).get("request")
+                + " "
+                + MeshContext.of(own).headers().get("request");
+    mesh.onDemand(
+            "wallets",
+            id ->
+                context -> {
+                  ofStart.complete(Vertx.currentContext());
+                  Billing slow =
+                      cents ->
+                          vertx
+                              .timer(20)
+                              .onSuccess(due -> seen.add(describe.apply(context)))
+                              .map(0L);
+                  return slow.book(0)
+                      .compose(loaded -> MeshContext.of(context).serve(Billing.class, slow));
+                })
+        .await();
+
+    Future.all(
+            Stream.of("a", "b")
+                .map(id -> new DeliveryOptions().addHeader("request", id))
+                .map(options -> mesh.proxy("wallets", Billing.class, "ada", options).book(5))
+                .toList())
+        .await();
+    mesh.proxy("wallets", Billing.class, "ada").book(5).await();
+
+    assertThat(seen).containsExactly("a a", "a a", "b b", "null null");
+    Context kept = ofStart.future().result();
+    assertThat(Contexts.on(kept, () -> Future.succeededFuture(describe.apply(kept))).await())
+        .isEqualTo("null null");
   }
 
   @Test

@@ -38,6 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -134,6 +135,11 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     own.prepareThread();
     return Objects.requireNonNull(
         shard.host().create(entity.id()), "the factory has returned null");
+  }
+
+  @Override
+  protected Future<?> runStart(Supplier<Future<?>> start) {
+    return first.causeStart(start);
   }
 
   @Override

@@ -1,17 +1,24 @@
 package dev.vertxmesh.proc.entity;
 
+import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.LocalMessage;
+import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.protocol.AwaitedCalls;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.ServedCall;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** A call for an entity, as the message that its verticle gets. Its reply ends the turn. */
@@ -27,6 +34,9 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   private final boolean cast;
   private final long deadline;
   private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+  /** Interceptors and tracers have seen the message on the context of its shard. */
+  private final Consumer<Context> locals = Duplicates.captureLocals();
 
   /** Null until it is taken, and once it has ended. */
   private volatile Runnable onEnd;
@@ -140,7 +150,36 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   void begin(Runnable end) {
     release();
     onEnd = end;
+    locals.accept(Vertx.currentContext());
     ServedCall.begin(this);
+  }
+
+  /** Runs the start that this call has caused, with its headers and locals, and in its trace. */
+  Future<?> causeStart(Supplier<Future<?>> start) {
+    return Duplicates.during(
+        () -> {
+          Context context = Vertx.currentContext();
+          locals.accept(context);
+          ServedCall.begin(new Start(this));
+          if (!MessageSpans.isEnabled(context)) {
+            return start.get();
+          }
+          Consumer<Throwable> span =
+              MessageSpans.serve("start " + mesh, Map.of(MessageSpans.NAME, mesh), headers());
+          return start.get().onComplete(done -> span.accept(done.cause()));
+        });
+  }
+
+  private record Start(Turn cause) implements ServedCall {
+    @Override
+    public MultiMap headers() {
+      return cause.headers();
+    }
+
+    @Override
+    public List<String> chain() {
+      return cause.chainOfStart();
+    }
   }
 
   void end() {

@@ -52,6 +52,11 @@ public abstract class Instance implements Deployable, Caller {
   /** Creates the verticle, on the context that it will start on. */
   protected abstract Deployable create(OwnedContext context) throws Exception;
 
+  /** Runs the call that creates and starts the verticle. */
+  protected Future<?> runStart(Supplier<Future<?>> start) {
+    return start.get();
+  }
+
   /** Returns what must succeed before the instance runs, given the result of its start(). */
   protected abstract Future<?> onStartCalled(Future<?> started);
 
@@ -101,7 +106,7 @@ public abstract class Instance implements Deployable, Caller {
     }
     gate.onStart(own);
     context().exceptionHandler(this::onException);
-    Future<?> started = callStart();
+    Future<?> started = runStart(this::callStart);
     started.onComplete(result -> own.onStarted(), failure -> verticle = null);
     Future<?> awaited = onStartCalled(started);
     awaited.onComplete(result -> running = true, failure -> onStartFailed(started));
