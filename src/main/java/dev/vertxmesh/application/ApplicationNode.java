@@ -427,6 +427,9 @@ public final class ApplicationNode implements Shareable {
     boolean hasOffers = !accepted.isEmpty();
     return ranks
         .compose(found -> found.isEmpty() ? supervised : ranks)
+        .compose(
+            found ->
+                found.isEmpty() ? EntityReadiness.problems(vertx) : Future.succeededFuture(found))
         .onSuccess(
             found -> {
               if (found.isEmpty()) {

@@ -106,7 +106,8 @@ final class JvmReporter implements Shareable {
         Optional.of(Journal.of(vertx).revisions()),
         Optional.of(NetworkProblems.of(vertx).all()),
         version.isEmpty() ? Optional.empty() : Optional.of(version),
-        Optional.of(EntityHosts.of(vertx).counts()));
+        Optional.of(EntityHosts.of(vertx).counts()),
+        Optional.of(EntityHosts.of(vertx).failingIds()));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

@@ -42,6 +42,8 @@ public final class JvmMessages {
    *     each new instance, run or pause
    * @param network what keeps it from reaching other JVMs
    * @param version that of the application in this JVM, if it has one
+   * @param failingIds for each name, how many entities have failed to start since the latest that
+   *     has started
    */
   public record JvmReport(
       String name,
@@ -55,11 +57,16 @@ public final class JvmMessages {
       Optional<Map<String, Long>> revisions,
       Optional<List<String>> network,
       Optional<String> version,
-      Optional<Map<String, EntityCounts>> entities) {
+      Optional<Map<String, EntityCounts>> entities,
+      Optional<Map<String, Long>> failingIds) {
 
     /** What the entities of a name have done in this JVM. */
     public EntityCounts entitiesOf(String mesh) {
       return entities.map(byName -> byName.get(mesh)).orElse(EntityCounts.NONE);
+    }
+
+    public long failingIdsOf(String mesh) {
+      return failingIds.map(byName -> byName.get(mesh)).orElse(0L);
     }
   }
 

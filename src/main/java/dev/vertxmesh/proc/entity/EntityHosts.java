@@ -47,4 +47,16 @@ public final class EntityHosts implements Shareable {
     hosts.forEach((name, host) -> all.put(name, host.states().counts()));
     return all;
   }
+
+  /** For each name, how many ids have failed to start here since the latest successful start. */
+  public Map<String, Long> failingIds() {
+    Map<String, Long> all = new TreeMap<>();
+    hosts.forEach((name, host) -> all.put(name, host.states().failingIds()));
+    return all;
+  }
+
+  public boolean hasStartedAny(String name) {
+    EntityHost host = hosts.get(name);
+    return host != null && host.states().hasStartedAny();
+  }
 }

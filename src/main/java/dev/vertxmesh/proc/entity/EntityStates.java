@@ -421,6 +421,8 @@ public final class EntityStates<C extends EntityStates.Call> {
   /** How many ids have begun to back off since the latest successful start. */
   private long failedInARow;
 
+  private boolean startedAny;
+
   /** When the open starts have become many, unless one has succeeded since. */
   private OptionalLong crowdedSince = OptionalLong.empty();
 
@@ -562,6 +564,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     if (entity.instance == instance && entity.phase == Phase.STARTING) {
       starting--;
       failedInARow = 0;
+      startedAny = true;
       crowdedSince = OptionalLong.empty();
       entity.phase = Phase.RUNNING;
       entity.backOff = null;
@@ -1074,6 +1077,15 @@ public final class EntityStates<C extends EntityStates.Call> {
 
   public synchronized EntityCounts counts() {
     return new EntityCounts(starts - stops, starts, stops, failures);
+  }
+
+  /** How many ids have failed to start since the latest successful start. */
+  synchronized long failingIds() {
+    return failedInARow;
+  }
+
+  synchronized boolean hasStartedAny() {
+    return startedAny;
   }
 
   /** How many ids take memory. */
