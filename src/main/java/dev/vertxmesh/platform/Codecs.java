@@ -52,12 +52,10 @@ public final class Codecs {
     return new Reply(codec, usable ? copy : sent);
   }
 
-  /** The body that another node would read from the bytes of a message, behind their length. */
-  static Object bodyOf(EventBusImpl bus, Buffer bytes) {
-    ClusteredMessage<?, ?> received = new ClusteredMessage<>(bus);
-    received.readFromWire(
-        bytes.slice(Integer.BYTES, bytes.length()), (CodecManager) MANAGER.get(bus));
-    return received.body();
+  /** Reads the bytes of a message, behind their length, as another node would. */
+  static Message<?> read(EventBusImpl bus, Buffer bytes, ClusteredMessage<?, ?> empty) {
+    empty.readFromWire(bytes.slice(Integer.BYTES, bytes.length()), (CodecManager) MANAGER.get(bus));
+    return empty;
   }
 
   public Codecs(EventBus bus) {

@@ -1,5 +1,6 @@
 package dev.vertxmesh.platform;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -10,6 +11,8 @@ import io.vertx.core.eventbus.impl.clustered.ClusteredEventBus;
 import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -51,13 +54,44 @@ public final class Forwarding {
     if (Diversion.isLocalOnly(message)) {
       return Future.failedFuture("its sender has set localOnly");
     }
-    Buffer bytes;
     try {
-      bytes = Registrations.isFromAnotherNode(message) ? received(message) : encode(bus, message);
+      return write(vertx, message.address(), encode(bus, message), node);
     } catch (RuntimeException localCodec) {
       return Future.failedFuture(localCodec);
     }
-    return write(vertx, message.address(), bytes, node);
+  }
+
+  /** The bytes in which a message travels; empty if it cannot leave this JVM. */
+  public static Optional<Buffer> bytesOf(Vertx vertx, Message<?> message) {
+    try {
+      return Diversion.isLocalOnly(message)
+          ? Optional.empty()
+          : Optional.of(encode((EventBusImpl) vertx.eventBus(), message));
+    } catch (RuntimeException localCodec) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Gives the published message with these {@link #bytesOf bytes} only to some of its consumers.
+   */
+  public static void passOn(Vertx vertx, Buffer bytes, Predicate<Context> ofConsumer) {
+    EventBusImpl bus = (EventBusImpl) vertx.eventBus();
+    String address = Codecs.read(bus, bytes, new PassedOn(bus)).address();
+    Routes.clusteredConsumers(bus, address)
+        .filter(consumer -> ofConsumer.test(Registrations.contextOf(consumer)))
+        .forEach(
+            consumer -> Diversion.deliver(consumer, Codecs.read(bus, bytes, new PassedOn(bus))));
+  }
+
+  public static boolean isPassedOn(Message<?> message) {
+    return message instanceof PassedOn;
+  }
+
+  /** As {@link #senderOf}, for a message that may have returned to its node. */
+  public static String publisherOf(Vertx vertx, Message<?> message) {
+    String node = senderOf(message);
+    return node.isEmpty() ? ClusterManagers.of(vertx).getNodeId() : node;
   }
 
   /** The node from which a message has come; empty for this one. */
@@ -88,6 +122,10 @@ public final class Forwarding {
     return written.future();
   }
 
+  private static Buffer encode(EventBusImpl bus, Message<?> message) {
+    return Registrations.isFromAnotherNode(message) ? received(message) : encodeLocal(bus, message);
+  }
+
   /** The bytes that have arrived, behind their length. */
   private static Buffer received(Message<?> message) {
     Buffer bytes = (Buffer) RECEIVED.get((ClusteredMessage<?, ?>) message);
@@ -97,18 +135,28 @@ public final class Forwarding {
   }
 
   /** Prefers the receiver's copy of the body, because the sender may have changed its own. */
-  private static Buffer encode(EventBusImpl bus, Message<?> local) {
+  private static Buffer encodeLocal(EventBusImpl bus, Message<?> local) {
     Codecs.Reply content = Codecs.replyOf(local);
     String codec = content.codec().systemCodecID() < 0 ? content.codec().name() : null;
     ClusteredMessage<?, ?> copy =
         (ClusteredMessage<?, ?>)
-            bus.createMessage(true, false, local.address(), local.headers(), content.body(), codec);
+            bus.createMessage(
+                local.isSend(), false, local.address(), local.headers(), content.body(), codec);
     copy.setReplyAddress(local.replyAddress());
     Buffer bytes = copy.encodeToWire();
-    if (codec != null && content.body() != null && Codecs.bodyOf(bus, bytes) == null) {
+    if (codec != null
+        && content.body() != null
+        && Codecs.read(bus, bytes, new ClusteredMessage<>(bus)).body() == null) {
       throw new IllegalArgumentException("the codec " + codec + " does not encode its body");
     }
     return bytes;
+  }
+
+  private static final class PassedOn extends ClusteredMessage<Object, Object> {
+
+    PassedOn(EventBusImpl bus) {
+      super(bus);
+    }
   }
 
   private static final class Encoded extends ClusteredMessage<Object, Object> {

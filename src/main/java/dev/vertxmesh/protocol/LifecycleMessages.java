@@ -67,6 +67,13 @@ public final class LifecycleMessages {
     }
   }
 
+  /**
+   * Proc agent → proc agent: gives a rank what was published to it while it moved.
+   *
+   * @param messages in the format of the clustered event bus, and in the order of their arrival
+   */
+  public record PassPublished(String mesh, int rank, List<byte[]> messages) {}
+
   /** The next casts, in the order of each inbox. The last page is empty. */
   public record CastPage(List<MovedCast> casts) {
 

@@ -47,6 +47,8 @@ class PlannedMoveTest {
   /** Shorter than the longest wait for a successor, so that no test passes by that limit. */
   private static final Duration PROMPTLY = Duration.ofSeconds(20);
 
+  private static final String MARKER = "all is sent";
+
   private static Vertx first;
   private static Vertx second;
   private static Vertx client;
@@ -55,6 +57,7 @@ class PlannedMoveTest {
   private final Queue<String> handled = new ConcurrentLinkedQueue<>();
   private final Promise<Void> stopped = Promise.promise();
   private final Promise<Void> mayStart = Promise.promise();
+  private Future<Void> handedOver;
 
   @BeforeAll
   static void startCluster() {
@@ -138,7 +141,58 @@ class PlannedMoveTest {
     assertThat(asked.await().replyAndRequest("thanks").await().body()).isEqualTo("thanks");
     assertThat(local.await().body()).isEqualTo(order);
     assertThat(handled).filteredOn(body -> body.matches("\\d+")).isEqualTo(numbers);
-    assertThat(handled).hasSize(numbers.size() + 4);
+    await().until(() -> handled.contains("published"));
+    assertThat(handled).hasSize(numbers.size() + 5);
+  }
+
+  @ParameterizedTest(name = "with other subscribers in both JVMs: {0}")
+  @ValueSource(booleans = {false, true})
+  void eachSubscriberGetsEachPublishedMessageOnce(boolean shared) throws IOException {
+    Queue<String> published = new ConcurrentLinkedQueue<>();
+    Queue<String> ofOthers = new ConcurrentLinkedQueue<>();
+    for (Vertx node : shared ? List.of(first, second) : List.<Vertx>of()) {
+      node.eventBus().<String>consumer(name, one -> ofOthers.add(one.body())).completion().await();
+    }
+    offer(first, name, () -> new Moving(this::consume));
+    offer(second, name, () -> new Moving(own -> own.timer(300).compose(loaded -> consume(own))));
+    AtomicInteger numbers = new AtomicInteger();
+
+    try (Bystanders publishers = new Bystanders()) {
+      for (Vertx node : List.of(client, first, second)) {
+        publishers.add(
+            "event bus",
+            () -> {
+              String body = "event " + numbers.incrementAndGet();
+              published.add(body);
+              node.eventBus().publisher(name).write(body).await();
+              node.timer(2).await();
+              return "1";
+            });
+      }
+      await().until(() -> handled.size() > 10);
+      Mesh.create(first).withdraw(name).await();
+    }
+
+    List<String> all = published.stream().sorted().toList();
+    await()
+        .until(() -> handled.containsAll(all) && ofOthers.size() >= (shared ? 2 * all.size() : 0));
+    assertThat(handled.stream().sorted()).containsExactlyElementsOf(all);
+    assertThat(ofOthers).hasSize(shared ? 2 * all.size() : 0);
+  }
+
+  @Test
+  void successorWithTwoConsumersGetsAPublishedMessageOnceInEach() {
+    Function<Vertx, Future<?>> twice = own -> Future.all(consume(own), consume(own));
+    beginMove(twice, own -> mayStartOn(own).compose(open -> twice.apply(own)));
+
+    client.eventBus().publish(name, "published");
+    awaitSent(client);
+    mayStart.complete();
+
+    handedOver.await();
+    request(client, "behind it").await();
+    await().untilAsserted(() -> assertThat(handled).hasSizeGreaterThan(2));
+    assertThat(handled).containsExactlyInAnyOrder("published", "published", "behind it");
   }
 
   @Test
@@ -351,10 +405,7 @@ class PlannedMoveTest {
     return mesh;
   }
 
-  /**
-   * Takes the two start() methods, and returns once the successor starts. Until then, the
-   * predecessor may still get what its own JVM publishes.
-   */
+  /** Takes the two start() methods, and returns once the successor starts. */
   private ActorMesh beginMove(
       Function<Vertx, Future<?>> predecessor, Function<Vertx, Future<?>> successor) {
     Promise<Void> starting = Promise.promise();
@@ -365,14 +416,14 @@ class PlannedMoveTest {
         };
     offer(first, name, () -> new Moving(predecessor));
     ActorMesh mesh = offer(second, name, () -> new Moving(announced));
-    Future<Void> withdrawn = Mesh.create(first).withdraw(name);
-    Future.any(starting.future(), withdrawn).await();
+    handedOver = Mesh.create(first).withdraw(name);
+    Future.any(starting.future(), handedOver).await();
     return mesh;
   }
 
   /** A node looks an address up before it sends, and keeps the order of the messages for it. */
   private void awaitSent(Vertx node) {
-    node.eventBus().publisher(name).write("reaches no verticle").await();
+    node.eventBus().publisher(name).write(MARKER).await();
   }
 
   private Future<?> consume(Vertx own) {
@@ -403,7 +454,9 @@ class PlannedMoveTest {
   }
 
   private void handle(Message<Object> message) {
-    handled.add(message.body().toString());
+    if (!message.body().equals(MARKER)) {
+      handled.add(message.body().toString());
+    }
     switch (message.body().toString()) {
       case "refuse" -> message.fail(409, "refused");
       case "ask back" -> message.replyAndRequest("").onSuccess(next -> next.reply(next.body()));

@@ -19,6 +19,7 @@ import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
 import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
 import dev.vertxmesh.protocol.LifecycleMessages.FindSuccessors;
 import dev.vertxmesh.protocol.LifecycleMessages.Incident;
+import dev.vertxmesh.protocol.LifecycleMessages.PassPublished;
 import dev.vertxmesh.protocol.LifecycleMessages.Predecessor;
 import dev.vertxmesh.protocol.LifecycleMessages.Successors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -27,9 +28,12 @@ import dev.vertxmesh.protocol.Transport;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -69,6 +73,32 @@ public record ControllerCalls(
         new FetchCasts(spawn.mesh(), spawn.epoch(), from.ranks(), spawn.incarnation(), page);
     return transport.ask(
         Addresses.proc(from.proc()), Action.FETCH_CASTS, query, CastPage.class, timeout);
+  }
+
+  /** Sends the successor of a rank at {@code agent} what was published meanwhile. Never fails. */
+  public Future<?> passPublished(
+      String agent, String mesh, int rank, List<byte[]> messages, Duration limit) {
+    List<Future<Void>> pages = new ArrayList<>();
+    for (Iterator<byte[]> rest = messages.iterator(); rest.hasNext(); ) {
+      List<byte[]> page = new ArrayList<>();
+      for (long bytes = 0; bytes < Transfer.PAGE_BYTES && rest.hasNext(); ) {
+        page.add(rest.next());
+        bytes += page.get(page.size() - 1).length;
+      }
+      PassPublished request = new PassPublished(mesh, rank, page);
+      pages.add(transport.tell(Addresses.proc(agent), Action.PASS_PUBLISHED, request, limit));
+    }
+    return Future.join(pages)
+        .onFailure(
+            failure ->
+                lines.log(
+                    "lost published",
+                    LOG.atWarn(),
+                    () ->
+                        "%s[%s] may have missed %s messages that were published while it moved: %s"
+                            .formatted(
+                                mesh, rank, messages.size(), ReplyFailures.describe(failure))))
+        .otherwiseEmpty();
   }
 
   /** A proc that has crashed cannot count the casts that it held. */

@@ -20,7 +20,7 @@ import java.util.Queue;
 final class Transfer {
 
   /** Keeps a page from delaying lease renewals and reports. */
-  private static final int PAGE_BYTES = 256 * 1024;
+  static final int PAGE_BYTES = 256 * 1024;
 
   private record Queued(int rank, InboxMessage cast) {}
 

@@ -9,6 +9,7 @@ import dev.vertxmesh.platform.Routes;
 import dev.vertxmesh.proc.restart.MessageQueue.Stage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.time.Duration;
@@ -18,6 +19,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 
 /**
@@ -43,6 +46,12 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private final boolean local;
   private final Receiver owner;
   private final Optional<Departure> departure;
+
+  /**
+   * Each consumer has a copy, but a successor in another JVM gives what it gets to all of its own.
+   */
+  private final boolean keepsPublished;
+
   private final MessageQueue queue = new MessageQueue();
   private final AtomicBoolean warned = new AtomicBoolean();
   private final Promise<Void> gone = Promise.promise();
@@ -53,6 +62,9 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private volatile boolean ownerServesThisJvm;
   private volatile boolean ownerHadItsTurn;
   private int unclaimedTicks;
+
+  /** Takes the published messages, once the successor runs in another JVM. */
+  private Function<List<byte[]>, Future<?>> subscriber = none -> Future.succeededFuture();
 
   private enum State {
     WAITING,
@@ -69,8 +81,10 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     this.departure =
         owner.isMoving() && !local
             ? Optional.of(
-                new Departure(owner.agent(), consumer, this::takeAll, this::onUndeliverable))
+                new Departure(
+                    owner.agent(), consumer, () -> take(Message::isSend), this::onUndeliverable))
             : Optional.empty();
+    this.keepsPublished = !isMoving() || !owner.room().isMoving(consumer.address());
   }
 
   /** Begins to keep the messages of a consumer; empty if that is not registered. */
@@ -136,7 +150,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
 
   /**
    * An instance that stops gracefully still gets what it sends to itself. One that moves also gets
-   * what this JVM publishes, which is not sent on, and everything from this JVM if it takes long.
+   * what this JVM publishes, and everything from this JVM if it takes long.
    */
   private boolean staysWithOwner(Message<?> message) {
     return owner.isCalling()
@@ -152,8 +166,8 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   }
 
   private void add(Message<?> message, Stage stage) {
-    // Each subscriber has its own copy of a published message, so the successor may have one too.
-    if ((isMoving() && !message.isSend()) || (queues(state) && owner.pass(consumer, message))) {
+    if ((!message.isSend() && !keepsPublished)
+        || (queues(state) && owner.pass(consumer, message))) {
       return;
     }
     long bytes = MessageQueue.sizeOf(message);
@@ -164,7 +178,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
       queued = queues(found) && queue.offer(message, bytes, stage);
     }
     if (queued) {
-      if (found == State.RELEASED) {
+      if (found == State.RELEASED && message.isSend()) {
         departure.ifPresent(Departure::sendOn);
       }
     } else if (queues(found)) {
@@ -179,8 +193,8 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     return current == State.WAITING || (current == State.RELEASED && isMoving());
   }
 
-  private synchronized List<Message<?>> takeAll() {
-    return isClaimed() && state == State.WAITING ? List.of() : queue.takeAll();
+  private synchronized List<Message<?>> take(Predicate<Message<?>> wanted) {
+    return isClaimed() && state == State.WAITING ? List.of() : queue.takeIf(wanted);
   }
 
   private void onUndeliverable(Message<?> message, String reason) {
@@ -306,8 +320,17 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
     return gone.future();
   }
 
+  String address() {
+    return consumer.address();
+  }
+
+  void onMoved(Function<List<byte[]>, Future<?>> successorsJvm) {
+    subscriber = successorsJvm;
+    reviewMove();
+  }
+
   /** Leaves the address as soon as the successor runs, and another node has it. */
-  void reviewMove() {
+  private void reviewMove() {
     if (!awaitsMove() || isClaimed()) {
       return;
     }
@@ -334,12 +357,22 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
   private Future<?> depart(Departure leaving) {
     return leaving
         .leave()
+        .andThen(left -> diversion.unregister())
+        .compose(left -> passPublished())
         .onComplete(
-            left -> {
-              diversion.unregister();
+            passed -> {
               owner.room().remove(this);
               gone.complete();
             });
+  }
+
+  /** They go last, so that the successor has its own copies first, and can leave those out. */
+  private Future<?> passPublished() {
+    return subscriber.apply(
+        take(message -> !message.isSend()).stream()
+            .flatMap(message -> Forwarding.bytesOf(owner.agent().owner(), message).stream())
+            .map(Buffer::getBytes)
+            .toList());
   }
 
   // Limits
@@ -389,7 +422,7 @@ final class Backlog extends Held implements Diversion.Sink, Routes.Claim {
       return depart(departure.get());
     }
     owner.room().remove(this);
-    for (Message<?> message : takeAll()) {
+    for (Message<?> message : take(any -> true)) {
       passOrDrop(message, "no successor of its verticle has registered it in this JVM");
     }
     // Vert.x would leave unanswered what other nodes send until they learn of the removal.

@@ -15,7 +15,10 @@ final class MessageQueue {
 
   private static final int MAX_MESSAGES = 100_000;
 
-  /** The memory of all queues of this JVM. One queue may take half of it. */
+  /**
+   * The memory of all queues of this JVM. One queue may take half of it, and so may the published
+   * messages, of which each queue has a copy.
+   */
   private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
   private static final int OVERHEAD_BYTES = 512;
@@ -51,7 +54,7 @@ final class MessageQueue {
     long needed = messageBytes + OVERHEAD_BYTES;
     if (size >= MAX_MESSAGES
         || bytes + needed > MAX_BYTES / 2
-        || TOTAL_BYTES.get() + needed > MAX_BYTES) {
+        || TOTAL_BYTES.get() + needed > (message.isSend() ? MAX_BYTES : MAX_BYTES / 2)) {
       return false;
     }
     Deque<Entry> entries =

@@ -65,7 +65,7 @@ final class MoveWatch {
             });
   }
 
-  private static void onAnswer(FoundRanks found, int rank, WaitingRoom room) {
+  private void onAnswer(FoundRanks found, int rank, WaitingRoom room) {
     SpawnActors moved = room.vacatedBy().orElseThrow();
     Optional<Running> running =
         found.running().stream().filter(one -> one.ranks().contains(rank)).findAny();
@@ -74,7 +74,8 @@ final class MoveWatch {
         || (running.isEmpty() && !found.coming().contains(rank))) {
       room.abandonMove();
     } else if (running.filter(one -> one.incarnation() > moved.incarnation()).isPresent()) {
-      room.onMoved();
+      String agent = running.get().agent();
+      room.onMoved(held -> controller.passPublished(agent, moved.mesh(), rank, held, PATIENCE));
     }
   }
 

@@ -4,6 +4,7 @@ import dev.vertxmesh.platform.Binding;
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Diversion;
+import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.platform.Registrations;
 import dev.vertxmesh.platform.Routes;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -63,6 +64,9 @@ public final class Receiver {
 
   private final Overflow overflow;
 
+  /** Null unless a predecessor in another JVM may still pass published messages on. */
+  private volatile Publishers publishers;
+
   private volatile boolean passingOn;
   private volatile boolean restarting;
   private volatile boolean moving;
@@ -85,6 +89,7 @@ public final class Receiver {
     this.owners = owners;
     this.overflow = new Overflow(agent.owner(), room::hasJustStarted);
     this.running = room.running(spawn.incarnation());
+    this.publishers = mayMove() && spawn.incarnation() > 1 ? new Publishers(agent.owner()) : null;
   }
 
   /** Creates the receiver of an entity, which leaves nothing to a successor. */
@@ -236,13 +241,16 @@ public final class Receiver {
 
   /** Notes that the graceful stop which follows is part of a move to another JVM. */
   public void expectMove() {
-    if (succession == Succession.STOP_FIRST
-        && mayWait()
-        && ClusterManagers.of(agent.owner()) != null
-        && Capability.MOVED_MESSAGES.isAvailable()) {
+    if (mayMove() && mayWait()) {
       moving = true;
       room.vacate(spawn);
     }
+  }
+
+  private boolean mayMove() {
+    return succession == Succession.STOP_FIRST
+        && ClusterManagers.of(agent.owner()) != null
+        && Capability.MOVED_MESSAGES.isAvailable();
   }
 
   public boolean isMoving() {
@@ -270,9 +278,14 @@ public final class Receiver {
     heirs.keySet().forEach(consumer -> Diversion.unlessClosed(consumer::resume));
   }
 
-  /** Takes note of a message at a handler, and returns whether it goes to the successor instead. */
+  /**
+   * Takes note of a message at a handler, and returns whether another delivery replaces this one.
+   */
   public boolean passesOn(MessageConsumer<?> consumer, Message<?> message) {
     overflow.onDelivered(consumer);
+    if (!message.isSend() && isCopy(consumer, message)) {
+      return true;
+    }
     if (moving) {
       Backlog backlog = backlogs.get(consumer);
       return backlog != null && backlog.takesOver(consumer, message);
@@ -280,6 +293,15 @@ public final class Receiver {
     return passingOn
         && heirs.containsKey(consumer)
         && Diversion.deliver(heirs.get(consumer), message);
+  }
+
+  private boolean isCopy(MessageConsumer<?> consumer, Message<?> published) {
+    Publishers known = publishers;
+    if (known != null && room.hasJustStarted(System.nanoTime())) {
+      return known.isCopy(consumer, published);
+    }
+    publishers = null;
+    return Capability.MOVED_MESSAGES.isAvailable() && Forwarding.isPassedOn(published);
   }
 
   /** The servers whose ports a successor can take over. */

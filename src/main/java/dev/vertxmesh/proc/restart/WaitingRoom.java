@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -69,10 +70,10 @@ final class WaitingRoom {
     vacatedBy = Optional.of(predecessor);
   }
 
-  /** Notes that a successor runs in another JVM. */
-  void onMoved() {
+  /** Notes that a successor runs in another JVM, and how it gets the published messages. */
+  void onMoved(Function<List<byte[]>, Future<?>> successor) {
     vacatedBy = Optional.empty();
-    movingBacklogs().forEach(Backlog::reviewMove);
+    movingBacklogs().forEach(backlog -> backlog.onMoved(successor));
   }
 
   private Optional<Promise<Void>> finishStart(long incarnation) {
@@ -166,6 +167,10 @@ final class WaitingRoom {
 
   boolean isMoving() {
     return movingBacklogs().findAny().isPresent();
+  }
+
+  boolean isMoving(String address) {
+    return movingBacklogs().map(Backlog::address).anyMatch(address::equals);
   }
 
   /** Whether addresses wait for a successor in any JVM, and none runs yet. */
