@@ -31,7 +31,7 @@ public final class EntityOptions {
   /** Creates the default options. */
   public EntityOptions() {}
 
-  /** Sets how long an entity runs without a call: two minutes by default. */
+  /** Sets how long an entity runs without a call or a message: two minutes by default. */
   public EntityOptions idle(Duration time) {
     idle = time;
     return this;

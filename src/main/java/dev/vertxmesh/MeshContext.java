@@ -6,6 +6,7 @@ import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.proc.HealthCheck;
 import dev.vertxmesh.proc.ResizeHandlers;
 import dev.vertxmesh.proc.entity.EntityActor;
+import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
@@ -200,6 +201,7 @@ public final class MeshContext {
         entity.get().serve(context, consumer);
         return Future.succeededFuture();
       }
+      Caller.of(context).ifPresent(actor -> actor.gate().lifecycle().serveInterface());
       Handler<Message<Object>> handler =
           message -> {
             ServedCall.begin(message::headers);

@@ -7,6 +7,7 @@ import dev.vertxmesh.application.client.typed.TypedInterface;
 import dev.vertxmesh.application.client.typed.TypedInterface.Operation;
 import dev.vertxmesh.model.GuardedThrowables;
 import dev.vertxmesh.model.Secrets;
+import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.Action.Headers;
@@ -67,10 +68,19 @@ final class TypedConsumer implements Handler<Message<Object>> {
     String name = action == null ? message.headers().get(Headers.METHOD) : action;
     Operation operation = methods.find(name);
     if (operation == null) {
-      message.fail(UNKNOWN_METHOD, methods.describeUnknown(name));
+      reject(message, UNKNOWN_METHOD, methods.describeUnknown(name));
     } else {
       new Call(message, operation, action == null ? Peer.JSON : Peers.senderOf(message)).run();
     }
+  }
+
+  /** The sender of a cast has its confirmation already, so only the log can show the problem. */
+  private void reject(Message<Object> message, int code, String problem) {
+    if (!LocalMessage.expectsReply(message)) {
+      actor.ifPresent(
+          own -> own.reportFailedCall("its interface", new IllegalArgumentException(problem)));
+    }
+    message.fail(code, problem);
   }
 
   private Secrets secrets() {
@@ -127,7 +137,7 @@ final class TypedConsumer implements Handler<Message<Object>> {
         arguments = operation.decodeArguments(Envelope.argumentsOf(message), caller);
       } catch (IllegalArgumentException refused) {
         observation.end(CallOutcome.REFUSED, refused);
-        message.fail(BAD_ARGUMENTS, refused.getMessage());
+        reject(message, BAD_ARGUMENTS, refused.getMessage());
         return;
       }
       Future<?> result = invoke(arguments);

@@ -32,8 +32,11 @@ public final class EntityMessages {
    */
   public static final String OPERATION = "mesh-entity-op";
 
-  /** The header with one value for each turn that has led to a call, the earliest first. */
+  /** The header with the name of each entity that has led to a call, the earliest first. */
   public static final String CHAIN = "mesh-entity-chain";
+
+  /** A relay of calls that nobody waits for has no end. */
+  private static final int MAX_CHAIN = 32;
 
   public static final String CAST = "cast";
 
@@ -84,10 +87,16 @@ public final class EntityMessages {
     return headers.contains(Map.entry(OPERATION, CAST));
   }
 
-  /** Adds the turns that may wait for a call of {@code sender}, if there are any. */
+  /** Adds the entities that have led to a call of {@code sender}, if there are any. */
   public static List<Map.Entry<String, String>> withChain(
       Context sender, List<Map.Entry<String, String>> given) {
-    List<String> chain = ServedCall.chainOf(sender);
+    List<String> chain = ServedCall.of(sender).map(ServedCall::chain).orElse(List.of());
+    if (LocalActor.of(sender).orElse(null) instanceof LocalActor.Part entity) {
+      String name = entity.name();
+      chain = new ArrayList<>(chain.contains(name) ? List.of() : chain);
+      chain.add(name);
+      chain = chain.subList(Math.max(0, chain.size() - MAX_CHAIN), chain.size());
+    }
     if (chain.isEmpty()) {
       return given;
     }

@@ -23,6 +23,12 @@ public interface LocalActor {
   interface Part {
     String name();
 
+    /** Continues the message of a timeout, if a call has returned to it along its own chain. */
+    String describeCycle();
+
+    /** Called when a consumer other than its inbox gets a message. */
+    void onMessage();
+
     /** Called on any thread, while it blocks its event loop. */
     void onHang(TimeoutException evidence);
   }
@@ -58,11 +64,6 @@ public interface LocalActor {
   /** Whether a drain is known to wait for what it does on {@code own}. Thread-safe. */
   default boolean drainWaitsFor(Context own) {
     return false;
-  }
-
-  /** The {@linkplain ServedCall#chain chain} for the calls of an entity that starts or stops. */
-  default List<String> chainOutsideOfCalls() {
-    return List.of();
   }
 
   /** Whether it is the verticle of the key with this id, and still takes messages. Thread-safe. */

@@ -1,14 +1,15 @@
 package dev.vertxmesh.protocol;
 
-import dev.vertxmesh.platform.CloseHooks;
 import dev.vertxmesh.platform.Duplicates;
 import io.vertx.core.Context;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.StreamSupport;
 
 /** The call that a verticle serves. Its duplicated context knows it, also in later callbacks. */
 public interface ServedCall {
@@ -19,7 +20,7 @@ public interface ServedCall {
   /** All headers, including those of the library. */
   MultiMap headers();
 
-  /** The turns of entities that may wait for what this call sends. */
+  /** The entities whose calls have led to this one, the earliest first. */
   default List<String> chain() {
     return headers().getAll(EntityMessages.CHAIN);
   }
@@ -38,6 +39,12 @@ public interface ServedCall {
     return own;
   }
 
+  /** Whether a message with these headers can be a call of a served interface. */
+  static boolean namesMethod(Iterable<Map.Entry<String, String>> headers) {
+    return StreamSupport.stream(headers.spliterator(), false)
+        .anyMatch(header -> RESERVED.contains(header.getKey().toLowerCase(Locale.ROOT)));
+  }
+
   /** Makes {@code call} that of the current context. */
   static void begin(ServedCall call) {
     Context context = Vertx.currentContext();
@@ -51,16 +58,5 @@ public interface ServedCall {
     return Duplicates.isDuplicate(context) && Duplicates.callOf(context) instanceof ServedCall call
         ? Optional.of(call)
         : Optional.empty();
-  }
-
-  /** The {@link #chain} for a call that is sent from {@code context}, which may be null. */
-  static List<String> chainOf(Context context) {
-    Optional<ServedCall> served = of(context);
-    if (served.isPresent()) {
-      return served.get().chain();
-    }
-    return CloseHooks.observerOf(context) instanceof LocalActor.Member member
-        ? member.actor().chainOutsideOfCalls()
-        : List.of();
   }
 }

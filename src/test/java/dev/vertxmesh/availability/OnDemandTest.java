@@ -9,6 +9,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.vertxmesh.ActorMesh;
 import dev.vertxmesh.EntityMesh;
 import dev.vertxmesh.EntityOptions;
 import dev.vertxmesh.Mesh;
@@ -33,6 +34,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +60,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** {@code Mesh.onDemand} on real verticles, judged by what they record. */
@@ -92,6 +95,15 @@ class OnDemandTest {
     Future<Integer> relay(List<String> ids);
 
     Future<Void> tickByTimer();
+
+    /** As {@link #relay}, but the call with {@code left} further ids times out first. */
+    Future<Integer> relayBriefly(List<String> ids, int left);
+
+    /** Calls an entity without waiting for it, and answers once the test lets it. */
+    Future<Void> notifyAndHold(String other);
+
+    /** Has another entity notify this one. */
+    Future<Void> pay(String other);
   }
 
   private final Logger logger = (Logger) LoggerFactory.getLogger("dev.vertxmesh");
@@ -219,6 +231,39 @@ class OnDemandTest {
     }
 
     @Override
+    public Future<Integer> relayBriefly(List<String> ids, int left) {
+      if (ids.isEmpty()) {
+        return Future.succeededFuture(1);
+      }
+      List<String> rest = ids.subList(1, ids.size());
+      DeliveryOptions options =
+          new DeliveryOptions().setSendTimeout(rest.size() == left ? 2_000 : 3_500);
+      String next = ids.get(0);
+      return mesh.proxy(next.equals("between") ? next : name, Counter.class, next, options)
+          .relayBriefly(rest, left);
+    }
+
+    @Override
+    public Future<Void> notifyAndHold(String other) {
+      Runnable call =
+          () ->
+              counter(other)
+                  .increment()
+                  .onComplete(done -> ledger.add("notified " + done.succeeded()));
+      if (other.equals(id)) {
+        vertx.setTimer(1, due -> call.run());
+      } else {
+        call.run();
+      }
+      return hold();
+    }
+
+    @Override
+    public Future<Void> pay(String other) {
+      return counter(other).notifyAndHold(id);
+    }
+
+    @Override
     public Future<Void> tickByTimer() {
       vertx.setTimer(20, due -> counter(id).increment().onSuccess(n -> ledger.add("tick " + n)));
       return Future.succeededFuture();
@@ -276,6 +321,10 @@ class OnDemandTest {
 
   private Counter counter(String id) {
     return mesh.proxy(id.equals("between") ? id : name, Counter.class, id);
+  }
+
+  private Counter briefly(String id) {
+    return mesh.proxy(name, Counter.class, id, new DeliveryOptions().setSendTimeout(2_000));
   }
 
   private EntityCounts counts() {
@@ -473,11 +522,28 @@ class OnDemandTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void callThatReturnsAlongItsChainFailsAndNamesIt(ThreadingModel model) {
+  void callThatReturnsAlongItsChainWaitsForItsTurn(ThreadingModel model) {
     counters(on(model));
+    Future<Void> byTimer = counter("a").notifyAndHold("a");
+    Future<Void> byWallet = counter("payer").pay("wallet");
+    await().until(() -> ledger.containsAll(List.of("hold a", "hold wallet")));
+    vertx.timer(100).await();
+    assertThat(ledger).noneMatch(line -> line.startsWith("notified"));
 
+    held.complete();
+
+    Future.all(byTimer, byWallet).await();
+    await().until(() -> ledger.stream().filter("notified true"::equals).count() == 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2, 3})
+  void callThatTimesOutInACycleNamesItsChain(int furtherCalls) {
+    counters(new EntityOptions());
     assertThat(counter("a").relay(List.of("b", "c")).await()).isEqualTo(3);
-    assertThat(failureOf(counter("a").relay(List.of("b", "c", "a"))))
+    Counter first = furtherCalls == 3 ? briefly("a") : counter("a");
+
+    assertThat(failureOf(first.relayBriefly(List.of("b", "c", "a"), furtherCalls)))
         .hasMessageContaining("%1$s[a] -> %1$s[b] -> %1$s[c] -> %1$s[a]", name);
     assertThat(counts().stops()).isZero();
   }
@@ -486,30 +552,72 @@ class OnDemandTest {
   void chainIsKnownThroughAVerticleOfAnotherKind() {
     counters(new EntityOptions());
     mesh.supervise("between", () -> new Tally("between")).await();
-
-    assertThat(failureOf(counter("a").relay(List.of("between", "a"))))
-        .hasMessageContaining("would wait for itself");
     assertThat(counter("a").relay(List.of("between", "b")).await()).isEqualTo(3);
+
+    assertThat(failureOf(counter("a").relayBriefly(List.of("between", "a"), 0)))
+        .hasMessageContaining("%1$s[a] -> %1$s[a]", name);
     mesh.withdraw("between").await();
   }
 
   @Test
-  void startThatCallsItselfFailsAtOnce() {
-    counters(new EntityOptions());
-    onStart = id -> id.equals("a") ? counter("b").relay(List.of("a")) : Future.succeededFuture();
+  void startThatWaitsForItsCallerNamesTheChain() {
+    counters(new EntityOptions()).running().await();
+    onStart = id -> id.equals("a") ? briefly("b").increment() : Future.succeededFuture();
 
-    assertThat(failureOf(counter("a").increment())).hasMessageContaining("would wait for itself");
+    assertThat(failureOf(counter("b").relay(List.of("a"))))
+        .hasMessageContaining("%1$s[b] -> %1$s[a] -> %1$s[b]", name);
   }
 
   @Test
-  void stopThatCallsItselfFailsAtOnce() {
+  void stopThatWaitsForItselfNamesTheChain() {
     counters(new EntityOptions());
-    onStop = id -> counter(id).increment().onFailure(cycle -> ledger.add(cycle.getMessage()));
+    onStop = id -> briefly(id).increment().onFailure(cycle -> ledger.add(cycle.getMessage()));
     counter("a").leave().await();
 
-    await().until(() -> counts().active() == 0);
-    assertThat(ledger.toString()).contains("would wait for itself");
-    assertThat(counts().starts()).isOne();
+    await().until(() -> ledger.contains("stop a"));
+    onStop = id -> Future.succeededFuture();
+    assertThat(ledger.toString()).contains("%1$s[a] -> %1$s[a]".formatted(name));
+  }
+
+  @Test
+  void castToAnInterfaceFailsUnlessItNamesAMethod() {
+    EntityMesh counters = counters(new EntityOptions());
+    ActorMesh single = mesh.supervise("typed", () -> new Tally("typed")).await();
+    single.running().await();
+
+    for (String whom : List.of("asleep", "running", "supervised")) {
+      MeshException failure =
+          failureOf(whom.equals("supervised") ? single.cast(0, "?") : counters.cast("a", "?"));
+      assertThat(failure.kind()).as(whom).isEqualTo(FailureKind.NO_CONSUMER);
+      assertThat(failure.mayHaveBeenProcessed()).isFalse();
+      assertThat(failure).hasMessageContaining("proxy");
+    }
+    for (String method : List.of("increment", "incremnt")) {
+      counters.cast("a", JsonArray.of(), new DeliveryOptions().addHeader("action", method)).await();
+    }
+    assertThat(counter("a").increment().await()).isEqualTo(2);
+    await().until(() -> log.list.toString().contains("has no method 'incremnt'"));
+    mesh.withdraw("typed").await();
+  }
+
+  @Test
+  void messagesOfItsOtherConsumersCountAsUse() {
+    counters(new EntityOptions().atMost(2));
+    onStart =
+        id ->
+            Vertx.currentContext()
+                .owner()
+                .eventBus()
+                .consumer("news of " + id, news -> ledger.add("news of " + id))
+                .completion();
+    counter("reader").token().await();
+    counter("idle").token().await();
+    vertx.eventBus().publish("news of reader", "news");
+    await().until(() -> ledger.contains("news of reader"));
+
+    counter("third").token().await();
+
+    assertThat(ledger).contains("stop idle").doesNotContain("stop reader");
   }
 
   @Test
@@ -896,6 +1004,7 @@ class OnDemandTest {
 
     assertThat(failureOf(mute.ask("a", "?", String.class)).kind())
         .isEqualTo(FailureKind.NO_CONSUMER);
+    assertThat(failureOf(mute.cast("a", "?")).kind()).isEqualTo(FailureKind.NO_CONSUMER);
     assertThat(failureOf(counter("").increment())).hasMessageContaining("1 to 256 characters");
     assertThat(failureOf(counter("x".repeat(257)).increment()).code()).isEqualTo(400);
     assertThat(failureOf(counter("a𝄞".substring(0, 2)).increment()))

@@ -90,16 +90,6 @@ final class Rooms implements Workload {
     }
 
     @Override
-    protected long number() {
-      return number;
-    }
-
-    @Override
-    protected boolean cameFrom(long turn) {
-      return false;
-    }
-
-    @Override
     protected boolean isCast() {
       return cast;
     }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * A cast or an ask for one instance, whose consumer sees only its body. Its memory counts while it
@@ -49,6 +50,9 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
   private final long deadlineNanos;
   private volatile boolean intercepted;
   private boolean queued;
+
+  /** Continues the message of its timeout. */
+  volatile Supplier<String> timeoutCause = () -> "";
 
   /** Its position among the messages of its inbox. */
   long number;
@@ -132,6 +136,11 @@ public final class Envelope extends InboxMessage implements LocalMessage.Request
     if (envelope != null) {
       envelope.ask.explain(details);
     }
+  }
+
+  /** Has the message of its timeout end with what {@code cause} then returns. */
+  public void explainTimeout(Supplier<String> cause) {
+    timeoutCause = cause;
   }
 
   /** Counts an ask against the limits of its inbox until {@code result} completes, however late. */

@@ -26,6 +26,7 @@ import dev.vertxmesh.protocol.Payloads;
 import dev.vertxmesh.protocol.ProcMessages.AskReply.Refused;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Backlog;
 import dev.vertxmesh.protocol.ReplyFailures;
+import dev.vertxmesh.protocol.ServedCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -351,6 +352,13 @@ final class Inbox implements LocalInbox {
       delivery.add(wrongKey(envelope));
       return;
     }
+    if (envelope.isCast()
+        && lifecycle.servesInterface()
+        && !ServedCall.namesMethod(delivery.headers())) {
+      String problem = "has no consumer for casts: call a served interface through a proxy";
+      delivery.add(Outcome.failed(FailureKind.NO_CONSUMER, problem).at(rank).notDelivered());
+      return;
+    }
     Future<Boolean> posted = post(envelope, consumers);
     if (envelope.isCast()) {
       posted.onSuccess(
@@ -649,7 +657,10 @@ final class Inbox implements LocalInbox {
 
   private Outcome refusal(Envelope envelope, Throwable failure) {
     if (failure instanceof Declined declined) {
-      return declined.outcome().at(rank);
+      Outcome stated = declined.outcome().at(rank);
+      return stated.failure() == FailureKind.TIMEOUT
+          ? stated.withProblem(stated.problem() + envelope.timeoutCause.get())
+          : stated;
     }
     String text = Objects.requireNonNullElse(failure.getMessage(), "");
     // An actor may reply with the failure of a request of its own, which names another address.
@@ -668,7 +679,7 @@ final class Inbox implements LocalInbox {
 
   private Outcome timedOut(Envelope envelope) {
     String problem = "did not reply within " + envelope.ask().timeoutMillis() + " ms";
-    return Outcome.failed(FailureKind.TIMEOUT, problem).at(rank);
+    return Outcome.failed(FailureKind.TIMEOUT, problem + envelope.timeoutCause.get()).at(rank);
   }
 
   private Outcome notReceived(FailureKind kind, String problem) {

@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.entity;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.model.FailureKind;
 import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
@@ -16,7 +15,7 @@ import dev.vertxmesh.proc.intercept.OwnedContext;
 import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.LocalActor;
-import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.protocol.ServedCall;
 import dev.vertxmesh.runtime.Traces;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -30,7 +29,6 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -58,7 +56,6 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   private final ShardVerticle shard;
   private final Entity<Turn> entity;
   private final long token;
-  private final long stopTurn;
   private String inbox;
   private Endpoints endpoints;
 
@@ -88,7 +85,6 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     this.entity = entity;
     this.token = token;
     this.first = first;
-    this.stopTurn = EntityStates.turnOutsideOfCalls(first.number(), true);
   }
 
   /** The entity that {@code context} belongs to, also after it has stopped. */
@@ -163,14 +159,8 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   }
 
   @Override
-  public List<String> chainOutsideOfCalls() {
-    Turn cause = first;
-    if (cause != null) {
-      return cause.chainOfStart();
-    }
-    return gate().lifecycle().admitsMessages()
-        ? List.of()
-        : List.of(Turn.link(stopTurn, mesh(), entity.id()));
+  public String describeCycle() {
+    return entity.describeCycle();
   }
 
   // Calls
@@ -197,6 +187,16 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
       }
       return processed;
     };
+  }
+
+  @Override
+  public boolean accepts(EntityStates.Call cast) {
+    return served == null ? hasConsumer : ServedCall.namesMethod(((Turn) cast).headers());
+  }
+
+  @Override
+  public void onMessage() {
+    shard.states().onUsed(entity, System.nanoTime());
   }
 
   @Override
@@ -231,11 +231,8 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
         noConsumer -> {
           Turn turn = take();
           if (turn != null) {
-            turn.reply(
-                ShardVerticle.declined(
-                    FailureKind.NO_CONSUMER,
-                    Outcome.NO_CODE,
-                    name() + " takes no calls: its start() needs MeshContext.of(context).serve"));
+            shard.refuse(turn, EntityStates.Refusal.NO_CONSUMER, null);
+            turn.end();
           }
         });
   }
@@ -284,9 +281,11 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   @Override
   public void onOverdue(boolean starting) {
     String problem =
-        "%s has not completed within its caller's timeout, nor within mesh.ask.timeout (%s ms)"
+        "%s has not completed within its caller's timeout, nor within mesh.ask.timeout (%s ms)%s"
             .formatted(
-                starting ? "its start()" : "a call", shard.host().limits().patience().toMillis());
+                starting ? "its start()" : "a call",
+                shard.host().limits().patience().toMillis(),
+                describeCycle());
     shard.later(() -> fail(DetectedBy.PING, new TimeoutException(problem)));
   }
 

@@ -90,11 +90,13 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** The instance whose start has sent this cast, or null. */
     private Instance ofStart;
 
-    /** Identifies its turn in the chains of further calls. It is positive. */
-    protected abstract long number();
+    /** The chain along which it has returned to its own entity; null if it has not. */
+    protected String cycle() {
+      return null;
+    }
 
-    /** Whether that turn has caused it. */
-    protected abstract boolean cameFrom(long turn);
+    /** Called when it begins to wait for {@code entity}. */
+    protected void onQueued(Entity<?> entity) {}
 
     protected abstract boolean isCast();
 
@@ -137,10 +139,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     TOO_MANY_BYTES,
     /** It has waited for too long to be answered in time. */
     LATE,
-    /** It would wait for a turn that has caused it. */
-    CYCLE,
     EXPIRED,
     START_FAILED,
+    NO_CONSUMER,
     /** Its shard has stopped, and the next one can take it. */
     SHARD_STOPPED,
     /** Its shard has stopped, and the next one gets a later cast first. */
@@ -178,6 +179,11 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     /** Has it call {@link #take} once. */
     void wake();
+
+    /** Whether it has a handler for a cast, once it has started. */
+    default boolean accepts(Call cast) {
+      return true;
+    }
 
     void stop();
 
@@ -251,8 +257,8 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** When it stops if it is idle, or when its start or its stop is overdue. */
     private long due;
 
-    /** The number of the call that has caused its latest start. */
-    private long starter;
+    /** The chain of an ask that has returned to it since its latest turn began, or null. */
+    private volatile String cycle;
 
     /** Its key in {@link #plannedStops}, while it is there. */
     private long stopNumber;
@@ -287,7 +293,14 @@ public final class EntityStates<C extends EntityStates.Call> {
       return awaited != null;
     }
 
+    /** Continues the message of a timeout with the chain that may have caused it, if any. */
+    String describeCycle() {
+      String chain = cycle;
+      return chain == null ? "" : "; these calls may wait for each other: " + chain;
+    }
+
     private void add(C call) {
+      call.onQueued(this);
       leftInVain = waiting == null ? 0 : leftInVain;
       waiting = waiting == null ? new ArrayDeque<>(1) : waiting;
       waiting.add(call);
@@ -447,11 +460,10 @@ public final class EntityStates<C extends EntityStates.Call> {
       shard.entities.put(id, entity);
       ids++;
     }
-    boolean cycle = waitsForItself(entity, call);
     if (call.isConfirmed()) {
       entity.add(call);
-    } else if (cycle && !call.isCast()) {
-      shard.effects.refuse(call, Refusal.CYCLE, null);
+    } else if (entity.phase == Phase.RUNNING && call.isCast() && !entity.instance.accepts(call)) {
+      shard.effects.refuse(call, Refusal.NO_CONSUMER, null);
     } else if (entity.unanswered >= MAX_WAITING) {
       shard.effects.refuse(call, Refusal.TOO_MANY_CALLS, null);
     } else if (entity.waiting != null && !call.fitsBehind(entity.waitingBytes)) {
@@ -459,27 +471,16 @@ public final class EntityStates<C extends EntityStates.Call> {
     } else {
       ((Call) call).timeout = call.deadline() - now;
       entity.add(call);
-      // A start() or a stop() may wait for the confirmation of its own cast.
-      if (call.isCast() && (entity.phase == Phase.RUNNING || cycle)) {
+      String cycle = entity.instance == null ? null : call.cycle();
+      if (!call.isCast()) {
+        entity.cycle = cycle == null ? entity.cycle : cycle;
+      } else if (entity.phase == Phase.RUNNING || cycle != null) {
+        // A start() or a stop() may wait for the confirmation of its own cast.
         ((Call) call).ofStart = entity.phase == Phase.STARTING ? entity.instance : null;
         confirm(entity, call);
       }
     }
     advance(entity, now);
-  }
-
-  /** The turn of the start or of the stop of the instance that was started for a call. */
-  static long turnOutsideOfCalls(long starter, boolean stop) {
-    return -starter - (stop ? 1 : 0);
-  }
-
-  private boolean waitsForItself(Entity<C> entity, C call) {
-    if (entity.phase == Phase.STARTING || entity.phase == Phase.STOPPING) {
-      return call.cameFrom(turnOutsideOfCalls(entity.starter, entity.phase == Phase.STOPPING));
-    }
-    return !limits.interleaved()
-        && entity.open != null
-        && call.cameFrom(entity.open.iterator().next().number());
   }
 
   private void confirm(Entity<C> entity, C cast) {
@@ -516,6 +517,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       }
     }
     if (call != null) {
+      entity.cycle = null;
       Call begun = call;
       begun.overdueAt = overdueAt(call, now);
       begun.leftIfLate = LateCalls.leftIfLate(call.deadline() - now, begun.timeout);
@@ -558,6 +560,14 @@ public final class EntityStates<C extends EntityStates.Call> {
     }
   }
 
+  /** Notes a message for another consumer of an instance, which is thus not idle. */
+  public synchronized void onUsed(Entity<C> entity, long now) {
+    if (entity.line == idle) {
+      Line.leave(entity);
+      advance(entity, now);
+    }
+  }
+
   // Instances
 
   public synchronized void onStarted(Entity<C> entity, Instance instance, long now) {
@@ -570,10 +580,12 @@ public final class EntityStates<C extends EntityStates.Call> {
       entity.backOff = null;
       if (entity.unanswered > 0) {
         for (C call : entity.waiting) {
-          if (call.isCast() && !call.isConfirmed()) {
+          if (call.isCast() && !call.isConfirmed() && instance.accepts(call)) {
             confirm(entity, call);
           }
         }
+        refuseWaiting(
+            entity, call -> call.isCast() && !call.isConfirmed(), Refusal.NO_CONSUMER, null);
       }
       advance(entity, now);
     }
@@ -1014,7 +1026,6 @@ public final class EntityStates<C extends EntityStates.Call> {
       crowdedSince = OptionalLong.of(now);
     }
     entity.phase = Phase.STARTING;
-    entity.starter = first.number();
     entity.due = overdueAt(first, now);
     entity.instance =
         entity.shard.effects.start(entity, entity.shard.tokens.next(entity.id), first);

@@ -41,7 +41,6 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
   private static final Duration TOKEN_RETRY = Duration.ofMillis(250);
-  private static final int LOOP_DETECTED = 508;
 
   private final EntityHost host;
   private final Promise<Void> empty = Promise.promise();
@@ -120,8 +119,7 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     String operation = message.headers().get(EntityMessages.OPERATION);
     if (operation == null || operation.equals(EntityMessages.CAST)) {
       long deadline = now + host.limits().patience().toNanos();
-      states()
-          .onCall(shard, id, new Turn(message, host.name(), id, operation != null, deadline), now);
+      states().onCall(shard, id, new Turn(message, this, id, operation != null, deadline), now);
       return;
     }
     if (operation.equals(EntityMessages.STOP)) {
@@ -256,14 +254,14 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
               FailureKind.BUSY,
               busy,
               name + " is busy: the call was queued for too long to be answered in time");
-      case CYCLE ->
+      case EXPIRED -> declined(FailureKind.TIMEOUT, Outcome.NO_CODE, "did not begin it in time");
+      case NO_CONSUMER ->
           declined(
-              FailureKind.REFUSED,
-              LOOP_DETECTED,
-              "%s would wait for itself: %s. Pass the data along, use a cast, or set EntityOptions.interleaved"
-                  .formatted(name, LogText.escape(call.describeChain())));
-      case EXPIRED ->
-          declined(FailureKind.TIMEOUT, Outcome.NO_CODE, name + " did not begin the call in time");
+              FailureKind.NO_CONSUMER,
+              Outcome.NO_CODE,
+              call.isCast()
+                  ? name + " has no consumer for casts: call a served interface through a proxy"
+                  : name + " takes no calls: its start() needs MeshContext.of(context).serve");
       case START_FAILED -> new Declined(failed(name, cause).notDelivered());
       case SHARD_STOPPED ->
           new Declined(
@@ -287,7 +285,7 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     return Outcome.ended(new MeshEvent(host.name(), Ranks.of(address.rank()), end));
   }
 
-  static Declined declined(FailureKind kind, int code, String problem) {
+  private static Declined declined(FailureKind kind, int code, String problem) {
     return new Declined(Outcome.refused(Ranks.none(), kind, code, problem).notDelivered());
   }
 

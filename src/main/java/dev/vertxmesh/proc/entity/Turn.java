@@ -5,7 +5,6 @@ import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.protocol.AwaitedCalls;
-import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.ServedCall;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -13,27 +12,20 @@ import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** A call for an entity, as the message that its verticle gets. Its reply ends the turn. */
 final class Turn extends EntityStates.Call implements Message<Object>, Envelope.Holder, ServedCall {
 
-  /** A relay of calls that nobody waits for has no end. */
-  private static final int MAX_CHAIN = 32;
-
   private final Message<Object> message;
   private final Envelope envelope;
-  private final String mesh;
+  private final ShardVerticle shard;
   private final String id;
   private final boolean cast;
   private final long deadline;
-  private final long number = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 
   /** Interceptors and tracers have seen the message on the context of its shard. */
   private final Consumer<Context> locals = Duplicates.captureLocals();
@@ -45,11 +37,12 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   private volatile Envelope kept;
 
   /** A message that has not passed an inbox gets {@code defaultDeadline}. */
-  Turn(Message<Object> message, String mesh, String id, boolean cast, long defaultDeadline) {
+  Turn(
+      Message<Object> message, ShardVerticle shard, String id, boolean cast, long defaultDeadline) {
     this.message = message;
     this.envelope =
         message instanceof Envelope.Holder view ? view.envelope() : Envelope.of(message);
-    this.mesh = mesh;
+    this.shard = shard;
     this.id = id;
     this.cast = cast || !LocalMessage.expectsReply(message);
     this.deadline = envelope == null ? defaultDeadline : envelope.deadlineOr(defaultDeadline);
@@ -61,11 +54,6 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
 
   String id() {
     return id;
-  }
-
-  @Override
-  protected long number() {
-    return number;
   }
 
   @Override
@@ -93,44 +81,28 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     return deadline;
   }
 
-  // Chains. A link is the number of a turn, a space, and the name of its entity.
+  // Chains
 
-  private List<String> links() {
-    return headers().getAll(EntityMessages.CHAIN);
-  }
-
-  @Override
-  protected boolean cameFrom(long turn) {
-    return headers().contains(EntityMessages.CHAIN)
-        && links().stream().anyMatch(link -> link.startsWith(turn + " "));
-  }
-
+  /** Nobody waits for a confirmed cast. */
   @Override
   public List<String> chain() {
-    // Nobody waits for a cast that was taken.
-    return onEnd == null ? List.of() : extend(cast ? List.of() : links(), number);
+    return isConfirmed() ? List.of() : ServedCall.super.chain();
   }
 
-  /** The chain for the calls of the start that this call has caused. */
-  List<String> chainOfStart() {
-    return extend(links(), EntityStates.turnOutsideOfCalls(number, false));
+  @Override
+  protected String cycle() {
+    List<String> chain = chain();
+    int own = chain.isEmpty() ? -1 : chain.indexOf(shard.nameOf(id));
+    return own < 0
+        ? null
+        : String.join(" -> ", chain.subList(own, chain.size())) + " -> " + chain.get(own);
   }
 
-  private List<String> extend(List<String> links, long turn) {
-    List<String> chain =
-        new ArrayList<>(links.subList(Math.max(0, links.size() - MAX_CHAIN + 1), links.size()));
-    chain.add(link(turn, mesh, id));
-    return chain;
-  }
-
-  static String link(long turn, String mesh, String id) {
-    return turn + " " + mesh + "[" + id + "]";
-  }
-
-  String describeChain() {
-    return extend(links(), number).stream()
-        .map(link -> link.substring(link.indexOf(' ') + 1))
-        .collect(Collectors.joining(" -> "));
+  @Override
+  protected void onQueued(EntityStates.Entity<?> entity) {
+    if (envelope != null) {
+      envelope.explainTimeout(entity::describeCycle);
+    }
   }
 
   // Answers
@@ -165,7 +137,10 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
             return start.get();
           }
           Consumer<Throwable> span =
-              MessageSpans.serve("start " + mesh, Map.of(MessageSpans.NAME, mesh), headers());
+              MessageSpans.serve(
+                  "start " + shard.host().name(),
+                  Map.of(MessageSpans.NAME, shard.host().name()),
+                  headers());
           return start.get().onComplete(done -> span.accept(done.cause()));
         });
   }
@@ -178,7 +153,7 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
 
     @Override
     public List<String> chain() {
-      return cause.chainOfStart();
+      return cause.chain();
     }
   }
 

@@ -16,6 +16,7 @@ import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.protocol.ActorFailures;
 import dev.vertxmesh.protocol.Addresses;
 import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.service.serving.Call;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -225,6 +226,9 @@ final class TrackedConsumer {
       pointToPoint = true;
     }
     boolean remote = Capability.CODECS.isAvailable() && Registrations.isFromAnotherNode(message);
+    if (actor.orElse(null) instanceof LocalActor.Part entity) {
+      entity.onMessage();
+    }
     Call call = owner.onMessage(consumer.address());
     if (LocalMessage.expectsReply(message)) {
       return process(processor, message, envelope, new InFlight(owner, remote, call), call::threw);

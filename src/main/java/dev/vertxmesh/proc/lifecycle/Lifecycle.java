@@ -47,6 +47,7 @@ public final class Lifecycle<M extends InboxMessage> {
   private final boolean singleton;
   private volatile Phase phase = Phase.SERVING;
   private volatile boolean hasSuccessor;
+  private volatile boolean servesInterface;
   private boolean tracksInbox;
   private int overtakenCasts;
   private int unansweredAsks;
@@ -84,6 +85,15 @@ public final class Lifecycle<M extends InboxMessage> {
 
   public synchronized boolean tracksInbox() {
     return tracksInbox;
+  }
+
+  /** Notes that the consumer of the inbox takes only messages that name a method. */
+  public void serveInterface() {
+    servesInterface = true;
+  }
+
+  public boolean servesInterface() {
+    return servesInterface;
   }
 
   /** Whether the instance still takes messages from its inbox. */

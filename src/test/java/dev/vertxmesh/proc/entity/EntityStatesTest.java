@@ -44,18 +44,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
 
   final class Call extends EntityStates.Call {
     private final long deadline = now + TIMEOUT.toNanos();
-    private long origin;
     private boolean cast;
-
-    @Override
-    protected long number() {
-      return 1;
-    }
-
-    @Override
-    protected boolean cameFrom(long turn) {
-      return turn == origin;
-    }
 
     @Override
     protected boolean isCast() {
@@ -559,6 +548,20 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     }
 
     assertThat(refusals).isEmpty();
+  }
+
+  @Test
+  void entityIsIdleOnlyAfterTheLastMessageOfItsOtherConsumers() {
+    Verticle reader = idle("a");
+    for (int message = 0; message < 1_000; message++) {
+      pass(500);
+      states.onUsed(reader.entity, now);
+    }
+
+    pass(119_999);
+    assertThat(reader.stopping).isFalse();
+    pass(1);
+    assertThat(reader.stopping).isTrue();
   }
 
   @Test

@@ -304,11 +304,17 @@ final class QueuedCall extends Call {
     boolean timedOut =
         outcome.failure() == FailureKind.TIMEOUT
             || (outcome.failure() == FailureKind.RANK_DOWN && System.nanoTime() - deadline() >= 0);
-    promise.complete(
-        List.of(
-            timedOut && outcome.ranks().size() <= 1
-                ? outcome.withProblem(describe(outcome.ranks()) + ": " + outcome.problem())
-                : outcome));
+    if (!timedOut || outcome.ranks().size() > 1) {
+      promise.complete(List.of(outcome));
+      return;
+    }
+    String problem = describe(outcome.ranks()) + ": " + outcome.problem();
+    if (outcome.end().isEmpty()
+        && LocalActor.of(sender()).orElse(null) instanceof LocalActor.Part entity) {
+      String cycle = entity.describeCycle();
+      problem += problem.endsWith(cycle) ? "" : cycle;
+    }
+    promise.complete(List.of(outcome.withProblem(problem)));
   }
 
   /** Its name, its key or its rank, and its method, as in {@code rooms[lobby].post}. */
