@@ -66,6 +66,18 @@ class ResizeTest {
     }
   }
 
+  /** Answers with its fencing token. */
+  public static final class Fenced extends VerticleBase {
+    @Override
+    public Future<?> start() {
+      MeshContext mesh = MeshContext.of(context);
+      return vertx
+          .eventBus()
+          .localConsumer(mesh.inbox(), ask -> ask.reply(mesh.fencingToken()))
+          .completion();
+    }
+  }
+
   @BeforeAll
   static void start() {
     test = new TestMesh(new MeshOptions(JsonObject.of("mesh.notice.timeout", "20s")));
@@ -133,5 +145,24 @@ class ResizeTest {
     assertThat(test.await(counters.ask("key")))
         .extracting(Answer::succeeded)
         .containsExactly(false, true, true);
+  }
+
+  @Test
+  void noKeyMeetsALowerToken() {
+    ActorMesh fenced =
+        test.await(
+            pool.spawn(ActorSpec.of("fenced", Fenced.class).perProc(Extent.of("actors", 4))));
+    Map<String, Long> tokens = new HashMap<>();
+    for (int size : List.of(4, 5, 4, 6, 7, 2)) {
+      test.await(fenced.resize(size, "test"));
+      for (int number = 0; number < 100; number++) {
+        String key = "key-" + number;
+        long token = test.await(fenced.askKey(key, "token", Long.class));
+        assertThat(token)
+            .as("%s of %s", key, size)
+            .isGreaterThanOrEqualTo(tokens.getOrDefault(key, 0L));
+        tokens.put(key, token);
+      }
+    }
   }
 }

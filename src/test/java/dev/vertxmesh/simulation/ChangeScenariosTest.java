@@ -48,7 +48,7 @@ class ChangeScenariosTest extends ScriptedScenario {
   }
 
   @Test
-  void scalingKeepsTheRanksAndGivesNewOnesHigherIncarnations() {
+  void scalingRestartsRanksOnlyIfTheirIncarnationsDiffer() {
     deployActors(1, 3);
 
     assertThat(result(scale(12)).extent()).hasToString("hosts=1,procs=1,actors=12");
@@ -57,13 +57,18 @@ class ChangeScenariosTest extends ScriptedScenario {
     assertThat(record(SHOP).orElseThrow().perMember()).isEqualTo(12);
 
     assertThat(result(scale(3)).byRank().values()).hasSize(3).containsOnly(Status.RUNNING);
-    assertThat(stops(proc(0)).get(0).ranks()).isEqualTo(Ranks.range(3, 12));
+    // The ranks that take over the keys restart first, because their token is lower.
+    assertThat(stops(proc(0)))
+        .map(stop -> stop.ranks())
+        .startsWith(Ranks.range(0, 3), Ranks.range(3, 12));
     // A report of ranks that are gone is no error.
     report(proc(0), reported(Ranks.range(3, 12), Status.STOPPED));
 
     result(scale(4));
-    assertThat(laterSpawns().get(1).incarnation())
-        .isGreaterThan(laterSpawns().get(0).incarnation());
+    assertThat(laterSpawns())
+        .map(SpawnActors::ranks)
+        .containsExactly(Ranks.range(3, 12), Ranks.range(0, 3), Ranks.of(3));
+    assertThat(laterSpawns()).map(SpawnActors::incarnation).isSorted().doesNotHaveDuplicates();
     settle();
     assertThat(subscriber.events(Kind.RESIZED))
         .map(event -> event.ranks().size())

@@ -19,6 +19,7 @@ import dev.vertxmesh.model.reconciler.Change.Reason;
 import dev.vertxmesh.model.reconciler.Desired;
 import dev.vertxmesh.model.reconciler.Plan;
 import dev.vertxmesh.model.reconciler.Plan.Obstacle;
+import dev.vertxmesh.model.reconciler.Recount;
 import dev.vertxmesh.model.reconciler.Rollout;
 import dev.vertxmesh.model.reconciler.Shape;
 import dev.vertxmesh.model.reconciler.SlotState;
@@ -481,7 +482,7 @@ public record MeshCommands(
     if (!desired.shape().equals(validated)) {
       throw refusal(ErrorCode.CONFLICT, "was scaled meanwhile: try again");
     }
-    return desired.scale(next);
+    return Recount.resize(mesh.policy(), desired, mesh.assignments(), next);
   }
 
   private boolean hasScaled(Shape wanted, Ranks added, List<Plan.Failure> failures) {

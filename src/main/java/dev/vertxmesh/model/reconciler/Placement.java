@@ -43,6 +43,11 @@ interface Placement {
     return false;
   }
 
+  /** Those of the ranks that can start again while the count changes. */
+  default Ranks restartable(Ranks ranks) {
+    return ranks;
+  }
+
   /** Arranges another attempt after {@code member} has refused a start. */
   Slot onRefused(Slot slot, Member member, Cause cause);
 

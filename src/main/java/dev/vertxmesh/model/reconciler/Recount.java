@@ -6,9 +6,9 @@ import dev.vertxmesh.model.reconciler.Desired.RestartRequest;
 import java.util.function.Predicate;
 
 /**
- * Changes the count of a spread mesh, which moves keys between its ranks. A key must not meet a
- * lower fencing token there, so all ranks of both counts stop, and start again in one plan, which
- * gives them one token. Only then do senders learn of the new count.
+ * Changes the count of a spread mesh or of stop-first actors, which moves keys between its ranks. A
+ * key must not meet a lower fencing token there, so all ranks of both counts stop, and start again
+ * in one plan, which gives them one token. Only then do senders learn of the new count.
  *
  * <p>A rank that is too slow for that plan starts after the announcement, with a higher token.
  */
@@ -32,6 +32,26 @@ public final class Recount {
         .restart(new RestartRequest(active, assignments.incarnation(), REASON, 0));
   }
 
+  /**
+   * The desired state in which a mesh on hosts changes to {@code shape}. Ranks that have one token
+   * already keep running, and so do those that no token can fence. Surplus ones have no proc in the
+   * new shape, and serve with their old tokens until senders know it.
+   */
+  public static Desired resize(
+      Policy policy, Desired desired, Assignments assignments, Shape shape) {
+    boolean isFenced =
+        policy.kind() == Policy.Kind.ACTORS && !policy.service() && !policy.startFirst();
+    long tokens =
+        assignments.slots().of(assignments.announced().ranks()).stream()
+            .map(one -> one.slot().current().incarnation())
+            .distinct()
+            .count();
+    return isFenced && tokens > 1
+        ? request(desired, assignments, shape)
+            .withoutRestarts(assignments.announced().ranks().minus(shape.ranks()))
+        : desired.scale(shape);
+  }
+
   private static boolean isActive(SlotState slot) {
     return slot.current().isServing() || slot.current().isStarting();
   }
@@ -52,18 +72,18 @@ public final class Recount {
   /** The ranks that must restart, because they have started ahead of others. */
   Ranks early() {
     return isUnderWay() && awaitsStops()
-        ? draft.ranks(slot -> isActive(slot) && !slot.awaitsStart())
+        ? draft.slots().ranks(active(), slot -> !slot.awaitsStart())
         : Ranks.none();
   }
 
   /** Whether a start would have to do without some ranks, or give them different tokens. */
   boolean holdsStarts() {
-    return isUnderWay() && (draft.slots().anyMatch(Recount::isActive) || awaitsStops());
+    return isUnderWay() && (!active().isEmpty() || awaitsStops());
   }
 
   /** Whether the ranks have started again, or cannot be expected to. */
   boolean isOver() {
-    Ranks active = draft.ranks(Recount::isActive);
+    Ranks active = active();
     boolean hasOldInstances =
         draft.desired.restarts().stream()
             .map(
@@ -78,6 +98,10 @@ public final class Recount {
         && !awaitsStops()
         && !isInTime(draft.ranks(slot -> slot.current().isStarting()), 2)
         && (!active.isEmpty() || !draft.slots().anyMatch(SlotState::awaitsStart));
+  }
+
+  private Ranks active() {
+    return placement.restartable(draft.ranks(Recount::isActive));
   }
 
   private boolean awaitsStops() {

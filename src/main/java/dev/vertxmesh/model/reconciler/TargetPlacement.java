@@ -34,6 +34,16 @@ record TargetPlacement(Draft draft) implements Placement {
   }
 
   @Override
+  public boolean recounts() {
+    return draft.desired.restarts().stream().anyMatch(one -> one.reason().equals(Recount.REASON));
+  }
+
+  @Override
+  public Ranks restartable(Ranks ranks) {
+    return ranks.intersect(draft.desired.shape().ranks());
+  }
+
+  @Override
   public Slot onRefused(Slot slot, Member proc, Cause cause) {
     return slot.with(
         slot.history(), draft.now + Math.min(MAX_RETRY_DELAY, draft.policy.retryDelay()));
