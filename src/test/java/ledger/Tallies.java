@@ -142,7 +142,8 @@ public final class Tallies {
   private Future<?> execute(String[] command) {
     return switch (command[0]) {
       case "ready" -> ready();
-      case "fill" -> fill(command[1], Integer.parseInt(command[2]));
+      case "fill" -> fill(command[1], Integer.parseInt(command[2]), 1);
+      case "check" -> fill(command[1], Integer.parseInt(command[2]), 2);
       case "load" -> load(Long.parseLong(command[1]));
       case "hang" -> {
         load = Future.join(load, call(command[1], -1));
@@ -164,25 +165,32 @@ public final class Tallies {
   }
 
   private Future<?> call(String id, long millis) {
+    return call(id, millis, 1);
+  }
+
+  /** A count below {@code atLeast} shows that an earlier one is lost. */
+  private Future<?> call(String id, long millis, int atLeast) {
     return mesh.proxy(NAME, Counting.class, id)
         .increment(millis)
+        .expecting(count -> count >= atLeast)
         .onSuccess(count -> answered.incrementAndGet())
         .onFailure(failure -> System.out.println(FAILED + id + ": " + failure))
         .otherwiseEmpty();
   }
 
-  private Future<?> fill(String prefix, int count) {
+  private Future<?> fill(String prefix, int count, int atLeast) {
     AtomicInteger next = new AtomicInteger();
     return Future.join(
         IntStream.range(0, LANES)
-            .mapToObj(lane -> Future.<Void>future(done -> fill(prefix, count, next, done)))
+            .mapToObj(lane -> Future.<Void>future(done -> fill(prefix, count, atLeast, next, done)))
             .toList());
   }
 
-  private void fill(String prefix, int count, AtomicInteger next, Promise<Void> done) {
+  private void fill(String prefix, int count, int atLeast, AtomicInteger next, Promise<Void> done) {
     int number = next.getAndIncrement();
     if (number < count) {
-      call(prefix + "-" + number, 0).onComplete(any -> fill(prefix, count, next, done));
+      call(prefix + "-" + number, 0, atLeast)
+          .onComplete(any -> fill(prefix, count, atLeast, next, done));
     } else {
       done.complete();
     }

@@ -104,11 +104,10 @@ class PlannedStopsIT {
     Node second = start("b");
 
     assertThat(saved("late")).isGreaterThan(MANY / 3);
-    execute(second, "load 0");
-    terminate(first);
-    terminate(second);
+    execute(second, "check late " + MANY);
+    execute(first, "unload");
     assertThat(failures()).isEmpty();
-    assertEachAnswerIsSavedOnce();
+    assertNoStopIsLateOrRepeated();
   }
 
   /** An eighth of the shards would need 15 s at the pool. */
@@ -119,13 +118,12 @@ class PlannedStopsIT {
     Node first = start("a");
     execute(first, "fill early 6000");
 
-    start("b");
-    execute(first, "fill early 6000");
+    execute(start("b"), "check early 6000");
 
     assertThat(failures()).isEmpty();
     assertThat(saved("early")).isGreaterThan(2_000);
     assertThat(first.output()).doesNotContain("abandoned", "did not stop");
-    assertThat(sql("SELECT id FROM saves GROUP BY id, loaded HAVING count(*) > 1")).isEmpty();
+    assertNoStopIsLateOrRepeated();
   }
 
   @Test
@@ -228,6 +226,12 @@ class PlannedStopsIT {
   }
 
   private void assertEachAnswerIsSavedOnce() {
+    assertNoStopIsLateOrRepeated();
+    assertThat(sql("SELECT sum(count - loaded) FROM saves"))
+        .containsExactly("" + answered.values().stream().reduce(0L, Long::sum));
+  }
+
+  private void assertNoStopIsLateOrRepeated() {
     assertThat(
             sql(
                 """
@@ -237,8 +241,6 @@ class PlannedStopsIT {
                 """))
         .as("saved twice, or after the start of the successor")
         .isEmpty();
-    assertThat(sql("SELECT sum(count - loaded) FROM saves"))
-        .containsExactly("" + answered.values().stream().reduce(0L, Long::sum));
   }
 
   private List<String> sql(String query) {
