@@ -61,6 +61,7 @@ import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.runtime.AgentVerticle;
+import dev.vertxmesh.runtime.ClusterSettings;
 import dev.vertxmesh.runtime.Deadlines;
 import dev.vertxmesh.runtime.HeldLeases.Lease;
 import dev.vertxmesh.runtime.Journal;
@@ -319,6 +320,16 @@ public final class ProcAgent extends AgentVerticle {
     options = optionsOf.apply(config());
     directory = directories.apply(vertx);
     Settings settings = options.settings();
+    if (!config().isEmpty()) {
+      // An external proc has joined its cluster before it reads this configuration.
+      Settings own = Settings.of(SettingsLayer.verticle(Json.flatten(config())));
+      try {
+        ClusterSettings.requireApplied(vertx, own, ClusterSettings.in(own));
+      } catch (IllegalStateException ignoredSetting) {
+        LOG.error("proc {} does not start: {}", proc(), ignoredSetting.getMessage());
+        throw ignoredSetting;
+      }
+    }
     if (actors == null) {
       assemble(false);
     }

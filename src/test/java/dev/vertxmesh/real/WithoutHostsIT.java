@@ -102,6 +102,7 @@ class WithoutHostsIT {
 
   private void becomeProc() {
     JsonObject config = new JsonObject(new HashMap<>(settings)).put("mesh.proc.name", "here");
+    config.remove("mesh.cluster.members");
     await(vertx.deployVerticle("mesh:proc", new DeploymentOptions().setConfig(config)));
     await(
         vertx
