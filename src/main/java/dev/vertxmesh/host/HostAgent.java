@@ -431,7 +431,7 @@ public final class HostAgent extends AgentVerticle {
           .on(Action.READ_JAR, ReadJar.class, jars::onReadJar)
           .on(Action.UPLOAD_JAR, UploadJar.class, jars::onUpload)
           .on(Action.DEPLOY, DeployService.class, new DeployingHost(vertx, options, jars)::onDeploy)
-          .on(Action.GET_SERVICE, FindUnshared.class, this::onFindUnshared)
+          .on(Action.FIND_UNSHARED, FindUnshared.class, this::onFindUnshared)
           .on(Action.BEFORE_UPDATE, RunQuery.class, beforeUpdates::onQuery)
           .on(Action.FETCH_JAR, ReadJar.class, jars::onFetchJar)
           .on(Action.DUMP_THREADS, DumpThreads.class, diagnostics::onDumpThreads)

@@ -27,6 +27,7 @@ public enum Action {
   DEPLOY,
   FETCH_JAR,
   BEFORE_UPDATE,
+  FIND_UNSHARED,
   // to the JVMs of applications
   GET_OFFER,
   READ_KEYS,

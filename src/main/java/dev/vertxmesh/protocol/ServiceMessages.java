@@ -187,10 +187,7 @@ public final class ServiceMessages {
   /** Host agent → sender of {@link UploadJar}: the name by which requests refer to the jar. */
   public record Uploaded(String jar) {}
 
-  /**
-   * Deployer → host agent, as {@code get-service}: look for an {@link Unshared} file of the running
-   * replicas.
-   */
+  /** Deployer → host agent: look for an {@link Unshared} file of the running replicas. */
   public record FindUnshared(String service) {
 
     public FindUnshared {

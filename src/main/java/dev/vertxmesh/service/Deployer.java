@@ -231,7 +231,7 @@ public final class Deployer {
                             .anyMatch(Target::hasOwnDirectory)
                     ? askAll(
                             hosts,
-                            Action.GET_SERVICE,
+                            Action.FIND_UNSHARED,
                             new FindUnshared(target.service()),
                             Unshared.class,
                             QUERY_WAIT)
