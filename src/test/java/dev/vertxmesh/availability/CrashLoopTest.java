@@ -39,7 +39,8 @@ class CrashLoopTest {
   private enum Loop {
     EACH_START(1, 3, 0.5),
     EACH_START_WITH_CHOSEN_BACKOFF(5, 3, 10),
-    EACH_MESSAGE(5, 11, 10);
+    /** Each message costs one restart. */
+    EACH_MESSAGE(5, 0, 1000.0 / ROUND_MILLIS);
 
     final int minStarts;
     final int burst;
