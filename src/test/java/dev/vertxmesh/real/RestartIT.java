@@ -58,6 +58,9 @@ class RestartIT {
   private static final int THROWS = 50;
   private static final int KILLS = 3;
 
+  /** Further failures in one second would have no event of their own. */
+  private static final int THROWS_PER_MESH = 10;
+
   @TempDir private Path directory;
 
   /** Writes its fencing token into a file of its rank, again and again for as long as it runs. */
@@ -164,7 +167,14 @@ class RestartIT {
   void askAtTheEnd() {
     ProcMesh procs =
         await(HOSTS.spawn(ProcSpec.named("ashes").restart(Restart.onFailure().forever())));
-    ActorMesh actors = await(procs.spawn(ActorSpec.of("sparks", Obedient.class).restart(AT_ONCE)));
+    for (int thrown = THROWS_PER_MESH; thrown <= THROWS; thrown += THROWS_PER_MESH) {
+      ActorSpec spec = ActorSpec.of("sparks-" + thrown, Obedient.class).restart(AT_ONCE);
+      askAtEachEnd(await(procs.spawn(spec)), thrown == THROWS ? KILLS : 0);
+    }
+    await(procs.stop("the test is over"));
+  }
+
+  private static void askAtEachEnd(ActorMesh actors, int kills) {
     List<Future<Answer>> asked = new CopyOnWriteArrayList<>();
     await(
         actors.subscribe(
@@ -173,9 +183,9 @@ class RestartIT {
                 asked.add(actors.ask(event.ranks(), "who", LONG).map(answers -> answers.get(0)));
               }
             }));
-    for (int round = 1; round <= THROWS + KILLS; round++) {
+    for (int round = 1; round <= THROWS_PER_MESH + kills; round++) {
       int ends = round;
-      if (round <= THROWS) {
+      if (round <= THROWS_PER_MESH) {
         await(actors.cast(Ranks.of(0), "throw"));
       } else {
         ProcessList.kill(pid(await(actors.ask(Ranks.of(0), "who", LONG)).get(0)));
@@ -186,7 +196,6 @@ class RestartIT {
           .until(() -> asked.size() == ends && asked.get(ends - 1).isComplete());
     }
     assertThat(asked).allSatisfy(answer -> assertThat(await(answer).problem()).isEmpty());
-    await(procs.stop("the test is over"));
   }
 
   @Test
