@@ -87,7 +87,7 @@ test("a service that throws: one card, a marked replica, and its route, exceptio
 });
 
 test("a page that is opened later has the same mark and events for a replica that throws", async (context) => {
-  await cluster.deploy("quiet", "1.0", "timer");
+  await cluster.deploy("quiet", "1.0", "timer", "--clustered");
   await page.waitForSelector('.events li:has-text("quiet replica 0 threw")');
   const later = await openLater(context, "");
   for (const one of [page, later]) {
