@@ -508,7 +508,12 @@ class HouseTest {
   void internalPackagesAreMarked() throws IOException {
     Path root = SOURCES.resolve(ROOT.replace('.', '/'));
     List<Path> api =
-        List.of(root, root.resolve("arbiter"), root.resolve("model"), root.resolve("testing"));
+        List.of(
+            root,
+            root.resolve("arbiter"),
+            root.resolve("model"),
+            root.resolve("store"),
+            root.resolve("testing"));
     assertThat(sources().keySet().stream().map(Path::getParent).distinct())
         .filteredOn(folder -> !api.contains(folder))
         .allSatisfy(
