@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.EntityMesh;
+import dev.vertxmesh.EntityOptions;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
@@ -14,10 +15,13 @@ import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.LogLines;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -44,6 +48,7 @@ class PacedStopsTest {
 
   private static final String NAME = "savers";
   private static final String HANGS = "hangs";
+  private static final String BLOCKS = "blocks";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
   private final List<Vertx> nodes = new ArrayList<>();
@@ -87,7 +92,11 @@ class PacedStopsTest {
     @Override
     public Future<?> stop() {
       Promise<Void> done = Promise.promise();
-      if (!id.startsWith(HANGS)) {
+      if (id.startsWith(BLOCKS)) {
+        LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+        saved.add(id);
+        done.complete();
+      } else if (!id.startsWith(HANGS)) {
         connection.execute(
             () -> {
               LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
@@ -178,6 +187,26 @@ class PacedStopsTest {
       nodes.get(0).close().await();
 
       assertThat(log.lines()).singleElement().asString().contains("savers: 1000 entities");
+    }
+  }
+
+  /** The undeployment of a worker that has saved is queued behind the stops of the others. */
+  @Test
+  void endOfAShutdownDoesNotCountTheWorkersThatHaveSaved() {
+    options.stopTimeout(Duration.ofSeconds(10)).set("mesh.cleanup-timeout", "1s");
+    Mesh mesh = alone();
+    DeploymentOptions worker = new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER);
+    mesh.onDemand(NAME, new EntityOptions().deployment(worker), Saver::new).await();
+    wake(mesh, ids(BLOCKS, 2_000));
+
+    try (LogLines log = LogLines.of(EntityHost.class)) {
+      nodes.get(0).close().await();
+
+      assertThat(log.lines()).hasSize(1);
+      int counted = Integer.parseInt(log.lines().get(0).replaceAll(".*: (\\d+) entities.*", "$1"));
+      // Each thread may be in a stop() at the deadline.
+      assertThat(saved.size() + counted)
+          .isBetween(2_000, 2_000 + VertxOptions.DEFAULT_WORKER_POOL_SIZE);
     }
   }
 

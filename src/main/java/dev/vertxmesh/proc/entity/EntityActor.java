@@ -74,6 +74,9 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   /** Whether its stop() has been called, and has not returned. */
   private volatile boolean inStop;
 
+  /** Null until its stop() has returned. */
+  private volatile Future<?> stopResult;
+
   /** Whether it was terminated during its work, which a thread may then still be running. */
   private volatile boolean interrupted;
 
@@ -305,6 +308,11 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   }
 
   @Override
+  public boolean hasStopped() {
+    return stopResult != null && stopResult.succeeded();
+  }
+
+  @Override
   public void fence() {
     interrupted = true;
     gate().close();
@@ -329,16 +337,16 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   @Override
   public void abandon() {
     fence();
+    gate().lifecycle().onDeadline();
     shard.later(
         () -> {
           // Those that are abandoned with their shard are counted together.
-          if (!shard.isReleased()) {
+          if (!shard.isReleased() && !hasStopped()) {
             String problem =
                 "it was abandoned after %s ms, and its thread or its stop() may still run"
                     .formatted(shard.host().limits().stopTimeout().toMillis());
             report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
           }
-          gate().lifecycle().onDeadline();
           requestStop();
           gate().closeServers();
           gate().stopWaiting();
@@ -367,6 +375,7 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   protected Future<?> onStopCalled(Future<?> stopped) {
     served = null;
     inStop = false;
+    stopResult = stopped;
     stopped.onFailure(
         failure -> {
           if (gate().lifecycle().awaitsStop()) {

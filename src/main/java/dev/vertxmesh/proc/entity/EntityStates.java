@@ -187,6 +187,11 @@ public final class EntityStates<C extends EntityStates.Call> {
 
     void stop();
 
+    /** Whether its stop() has succeeded, although its undeployment may still wait for a thread. */
+    default boolean hasStopped() {
+      return false;
+    }
+
     /** Admits no further work from now on. */
     void fence();
 
@@ -857,8 +862,8 @@ public final class EntityStates<C extends EntityStates.Call> {
       unstopped += shard.leaving.size;
       for (Entity<C> entity : shard.entities.values()) {
         if (entity.phase == Phase.STOPPING && !entity.abandoned) {
-          unstopped++;
           abandon(entity);
+          unstopped += entity.instance.hasStopped() ? 0 : 1;
         }
       }
     }
