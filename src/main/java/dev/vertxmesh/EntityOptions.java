@@ -63,6 +63,10 @@ public final class EntityOptions {
     return this;
   }
 
+  boolean isInterleaved() {
+    return interleaved;
+  }
+
   private static DeploymentOptions copyOf(DeploymentOptions options) {
     return new DeploymentOptions(options).setClassLoader(options.getClassLoader());
   }

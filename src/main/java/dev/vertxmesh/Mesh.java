@@ -11,6 +11,9 @@ import dev.vertxmesh.application.client.NamedMesh;
 import dev.vertxmesh.application.client.ServiceClient;
 import dev.vertxmesh.application.client.SingletonKeeper;
 import dev.vertxmesh.application.client.messaging.CallQueue;
+import dev.vertxmesh.application.client.typed.StateCodec;
+import dev.vertxmesh.application.durable.DurableNames;
+import dev.vertxmesh.application.durable.DurableState;
 import dev.vertxmesh.application.schedule.Cron;
 import dev.vertxmesh.application.schedule.DeclaredJob;
 import dev.vertxmesh.application.schedule.Job;
@@ -24,6 +27,7 @@ import dev.vertxmesh.platform.ClusterManagers;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Platform;
 import dev.vertxmesh.proc.OfferedVerticle;
+import dev.vertxmesh.proc.entity.EntityFactory;
 import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
@@ -48,6 +52,8 @@ import dev.vertxmesh.service.Service;
 import dev.vertxmesh.service.Services;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.store.EntityState;
+import dev.vertxmesh.store.EntityStore;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
@@ -111,14 +117,16 @@ public final class Mesh implements Shareable {
 
   private final MeshClient client;
   private final FailoverOptions failover;
+  private final Optional<EntityStore> store;
 
   Mesh(MeshClient client) {
-    this(client, FailoverOptions.NONE);
+    this(client, FailoverOptions.NONE, Optional.empty());
   }
 
-  private Mesh(MeshClient client, FailoverOptions failover) {
+  private Mesh(MeshClient client, FailoverOptions failover, Optional<EntityStore> store) {
     this.client = client;
     this.failover = failover;
+    this.store = store;
   }
 
   /**
@@ -164,7 +172,8 @@ public final class Mesh implements Shareable {
     }
     return new Mesh(
         new MeshClient(vertx, settings, new MeshException.Factory()),
-        options.failover(settings, cluster));
+        options.failover(settings, cluster),
+        options.store());
   }
 
   private static LocalMap<String, Mesh> sharedInstances(Vertx vertx) {
@@ -404,12 +413,65 @@ public final class Mesh implements Shareable {
   /** As {@link #onDemand(String, Function)}, with options. */
   public Future<EntityMesh> onDemand(
       String name, EntityOptions options, Function<String, ? extends Deployable> verticle) {
-    return offer(
-            OfferKind.SPREAD,
-            ActorSpec.of(name, OfferKind.SPREAD.type()),
-            () -> OfferCheck.onDemand(client.vertx(), client.settings(), name, options, verticle))
-        .map(shards -> EntityRelay.register(client.vertx(), shards))
-        .map(EntityMesh::new);
+    return offering(
+        name,
+        () ->
+            offerEntities(
+                name,
+                OfferCheck.onDemand(client.vertx(), client.settings(), name, options, verticle)
+                    .apply(new EntityFactory.Plain(verticle))));
+  }
+
+  /**
+   * As {@link #onDemand(String, Function)}, for <i>durable</i> entities. Each gets its {@link
+   * EntityState} from the {@linkplain MeshOptions#store store} before it starts, and each of its
+   * turns is a transaction.
+   *
+   * <pre>{@code
+   * mesh.onDemand("wallets", Balance.class, Purse::new);
+   * }</pre>
+   *
+   * @param type the class of the state
+   * @return failed with the cause if the store cannot be used, or if another JVM has that name in
+   *     another store
+   */
+  public <T> Future<EntityMesh> onDemand(
+      String name, Class<T> type, Function<EntityState<T>, ? extends Deployable> verticle) {
+    return onDemand(name, type, new EntityOptions(), verticle);
+  }
+
+  /** As {@link #onDemand(String, Class, Function)}, with options other than {@code interleaved}. */
+  public <T> Future<EntityMesh> onDemand(
+      String name,
+      Class<T> type,
+      EntityOptions options,
+      Function<EntityState<T>, ? extends Deployable> verticle) {
+    return offering(
+        name,
+        () -> {
+          Function<EntityFactory, OfferedVerticle> offer =
+              OfferCheck.onDemand(client.vertx(), client.settings(), name, options, verticle);
+          StateCodec<T> codec = OfferCheck.durable(name, type, options, store.isPresent());
+          return DurableNames.of(client.vertx())
+              .open(
+                  name,
+                  new DurableNames.Place(store.orElseThrow(), failover.application()),
+                  MeshException::new,
+                  shards ->
+                      offerEntities(
+                          name,
+                          offer.apply(
+                              new EntityFactory.Durable<>(
+                                  shards,
+                                  codec,
+                                  state -> verticle.apply(new DurableState<>(state))))),
+                  () -> withdraw(name));
+        });
+  }
+
+  private Future<EntityMesh> offerEntities(String name, OfferedVerticle offer) {
+    return register(OfferKind.SPREAD, ActorSpec.of(name, OfferKind.SPREAD.type()), offer)
+        .map(shards -> new EntityMesh(EntityRelay.register(client.vertx(), shards)));
   }
 
   /**
@@ -482,30 +544,27 @@ public final class Mesh implements Shareable {
 
   private Future<ActorMesh> offer(
       OfferKind kind, ActorSpec spec, Supplier<OfferedVerticle> checked) {
-    return offering(
-        spec.name,
-        () -> {
-          if (DeployedVerticles.meshName(client.vertx(), spec.name).isPresent()) {
-            throw new MeshException(
-                "the name '%s' is taken by a deployed verticle of this JVM: choose another name"
-                    .formatted(spec.name));
-          }
-          OfferedVerticle offer = checked.get();
-          ApplicationNode node = ApplicationNode.of(client.vertx());
-          Future<MeshRecord> registered =
-              kind.failsOver()
-                  ? node.offer(offer, spec.isJob, client.settings(), failover)
-                  : node.supervise(
-                      offer,
-                      client.settings(),
-                      spec.onFailure.isPresent()
-                          ? client.spawns().owner(spec.onFailure)
-                          : logged -> {});
-          return client
-              .spawns()
-              .open(spec.name, registered)
-              .map(mesh -> new ActorMesh(mesh, mesh.whole(), !kind.failsOver()));
-        });
+    return offering(spec.name, () -> register(kind, spec, checked.get()));
+  }
+
+  private Future<ActorMesh> register(OfferKind kind, ActorSpec spec, OfferedVerticle offer) {
+    if (DeployedVerticles.meshName(client.vertx(), spec.name).isPresent()) {
+      throw new MeshException(
+          "the name '%s' is taken by a deployed verticle of this JVM: choose another name"
+              .formatted(spec.name));
+    }
+    ApplicationNode node = ApplicationNode.of(client.vertx());
+    Future<MeshRecord> registered =
+        kind.failsOver()
+            ? node.offer(offer, spec.isJob, client.settings(), failover)
+            : node.supervise(
+                offer,
+                client.settings(),
+                spec.onFailure.isPresent() ? client.spawns().owner(spec.onFailure) : logged -> {});
+    return client
+        .spawns()
+        .open(spec.name, registered)
+        .map(mesh -> new ActorMesh(mesh, mesh.whole(), !kind.failsOver()));
   }
 
   private <T> Future<T> offering(String name, Supplier<Future<T>> call) {
@@ -547,6 +606,7 @@ public final class Mesh implements Shareable {
         .withdraw(name)
         .andThen(moved -> EntityRelays.remove(client.vertx(), name))
         .andThen(moved -> EntityHosts.of(client.vertx()).forget(name))
+        .andThen(moved -> DurableNames.forget(client.vertx(), name))
         .compose(moved -> closed);
   }
 

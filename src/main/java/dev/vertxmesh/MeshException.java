@@ -95,7 +95,8 @@ public final class MeshException extends RuntimeException {
 
   /**
    * Returns false only if it is certain that no actor has begun to process the message, and that
-   * none will. A retry is then safe. For a command, it is always true.
+   * none will, or that a durable entity has stored nothing of it. A retry is then safe. For a
+   * command, it is always true.
    */
   public boolean mayHaveBeenProcessed() {
     return mayHaveBeenProcessed;

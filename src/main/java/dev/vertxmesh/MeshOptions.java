@@ -5,6 +5,7 @@ import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.settings.DurationText;
 import dev.vertxmesh.settings.MeshSettings;
 import dev.vertxmesh.settings.Settings;
+import dev.vertxmesh.store.EntityStore;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -26,6 +27,8 @@ public final class MeshOptions {
   private Optional<Supplier<Future<Set<String>>>> nodes = Optional.empty();
 
   private Optional<Arbiter> arbiter = Optional.empty();
+
+  private Optional<EntityStore> store = Optional.empty();
 
   /** Creates options that override nothing. */
   public MeshOptions() {}
@@ -89,6 +92,21 @@ public final class MeshOptions {
   public MeshOptions arbiter(Arbiter arbiter) {
     this.arbiter = Optional.of(Objects.requireNonNull(arbiter, "arbiter"));
     return this;
+  }
+
+  /**
+   * Sets where {@linkplain Mesh#onDemand(String, Class, java.util.function.Function) durable
+   * entities} keep their state. The rows belong to the name of the {@link #application}.
+   *
+   * @param store the same database in all JVMs, as {@code new SqlStore(pool)}
+   */
+  public MeshOptions store(EntityStore store) {
+    this.store = Optional.of(Objects.requireNonNull(store, "store"));
+    return this;
+  }
+
+  Optional<EntityStore> store() {
+    return store;
   }
 
   /**

@@ -1,12 +1,15 @@
 package dev.vertxmesh;
 
 import dev.vertxmesh.application.ApplicationNode;
+import dev.vertxmesh.application.client.typed.StateCodec;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.Restart;
 import dev.vertxmesh.model.UpdateOrder;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.proc.OfferedVerticle;
+import dev.vertxmesh.proc.entity.EntityFactory;
 import dev.vertxmesh.proc.entity.EntityHost;
+import dev.vertxmesh.proc.entity.EntityStates.Limits;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.InternalNames;
@@ -142,30 +145,41 @@ final class OfferCheck {
    *
    * @throws IllegalArgumentException with the remedy, if an argument is not usable
    */
-  static OfferedVerticle onDemand(
-      Vertx vertx,
-      Settings settings,
-      String name,
-      EntityOptions options,
-      Function<String, ? extends Deployable> verticle) {
+  static Function<EntityFactory, OfferedVerticle> onDemand(
+      Vertx vertx, Settings settings, String name, EntityOptions options, Object verticle) {
     InternalNames.requireMesh(name);
-    refuseIf(verticle == null, name, "it needs a factory of verticles, such as id -> new Room(id)");
+    refuseIf(verticle == null, name, "it needs a factory of verticles, such as Room::new");
     refuseIf(options == null, name, "the options are null: leave them out");
     DeploymentOptions deployment = options.deployment(name);
-    EntityHost host =
-        new EntityHost(
-            vertx,
-            name,
-            verticle,
-            deployment,
-            options.limits(name, settings),
-            () -> ApplicationNode.jvmName(vertx));
-    SpawnMesh.Builder spec = ActorSpec.of(name, host::newShard).builder(name);
-    spec.type = OfferKind.SPREAD.type();
-    spec.extent = Extent.of(OfferKind.SHARDS, EntityMessages.SHARDS);
-    spec.config = new JsonObject();
-    return new OfferedVerticle(
-        spec.build(), new JsonObject(), host::newShard, deployment.getClassLoader());
+    Limits limits = options.limits(name, settings);
+    return factory -> {
+      EntityHost host =
+          new EntityHost(
+              vertx, name, factory, deployment, limits, () -> ApplicationNode.jvmName(vertx));
+      SpawnMesh.Builder spec = ActorSpec.of(name, host::newShard).builder(name);
+      spec.type = OfferKind.SPREAD.type();
+      spec.extent = Extent.of(OfferKind.SHARDS, EntityMessages.SHARDS);
+      spec.config = new JsonObject();
+      return new OfferedVerticle(
+          spec.build(), new JsonObject(), host::newShard, deployment.getClassLoader());
+    };
+  }
+
+  /** Checks what a durable name needs beyond that, and returns the codec of its state. */
+  static <T> StateCodec<T> durable(
+      String name, Class<T> type, EntityOptions options, boolean hasStore) {
+    refuseIf(type == null, name, "it needs the class of its state, such as Balance.class");
+    refuseIf(
+        !hasStore,
+        name,
+        "durable entities need a store: pass new MeshOptions().store(new SqlStore(pool)) to Mesh.create, or EntityStore.inMemory() in a test");
+    refuseIf(
+        options.isInterleaved(),
+        name,
+        "remove interleaved(): each turn of a durable entity is a transaction");
+    StateCodec<T> codec = new StateCodec<>(type);
+    codec.problem().ifPresent(why -> refuseIf(true, name, "its state cannot be stored: " + why));
+    return codec;
   }
 
   /** Leaves whatever is invalid as it is, for the check of the read. */

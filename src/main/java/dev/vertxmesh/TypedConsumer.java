@@ -12,8 +12,10 @@ import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.protocol.Action.Headers;
 import dev.vertxmesh.protocol.FailureDetails;
+import dev.vertxmesh.protocol.JsonText;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.RemoteFailure;
+import dev.vertxmesh.protocol.ServedCall;
 import dev.vertxmesh.runtime.AgentMetrics.CallOutcome;
 import io.vertx.core.Completable;
 import io.vertx.core.Context;
@@ -70,7 +72,13 @@ final class TypedConsumer implements Handler<Message<Object>> {
     if (operation == null) {
       reject(message, UNKNOWN_METHOD, methods.describeUnknown(name));
     } else {
-      new Call(message, operation, action == null ? Peer.JSON : Peers.senderOf(message)).run();
+      JsonText stored = message instanceof ServedCall call ? call.storedArguments() : null;
+      if (stored != null) {
+        new Call(message, operation, Peer.PROXY).run(stored);
+      } else {
+        new Call(message, operation, action == null ? Peer.JSON : Peers.senderOf(message))
+            .run(Envelope.argumentsOf(message));
+      }
     }
   }
 
@@ -131,10 +139,10 @@ final class TypedConsumer implements Handler<Message<Object>> {
           monitor.isPresent() ? monitor.get().begin(operation, message) : Observation.NONE;
     }
 
-    void run() {
+    void run(Object body) {
       Object[] arguments;
       try {
-        arguments = operation.decodeArguments(Envelope.argumentsOf(message), caller);
+        arguments = operation.decodeArguments(body, caller);
       } catch (IllegalArgumentException refused) {
         observation.end(CallOutcome.REFUSED, refused);
         reject(message, BAD_ARGUMENTS, refused.getMessage());
@@ -193,7 +201,12 @@ final class TypedConsumer implements Handler<Message<Object>> {
         refuse(new UnsendableResult(refused.getMessage()));
         return;
       }
-      observation.end(CallOutcome.SUCCEEDED, null);
+      if (observation != Observation.NONE) {
+        (message instanceof ServedCall call ? call.stored() : Future.succeededFuture())
+            .onComplete(
+                stored -> observation.end(CallOutcome.SUCCEEDED, null),
+                unstored -> observation.end(CallOutcome.FAILED, unstored));
+      }
       message.reply(reply);
     }
 

@@ -20,6 +20,7 @@ public final class Addresses {
           registry(""),
           store(""),
           events(""),
+          durable(""),
           job(""),
           runs(""));
 
@@ -130,6 +131,11 @@ public final class Addresses {
         || address.startsWith(quorum(""))
         || address.startsWith(offers(""))
         || (address.startsWith(proc("")) && !address.equals(proc(proc)));
+  }
+
+  /** Where each JVM with the durable entities of a name learns of stored calls, and of stores. */
+  public static String durable(String name) {
+    return ROOT + "durable." + name;
   }
 
   /** Where each JVM that has declared a job takes its commands. */

@@ -73,6 +73,11 @@ public final class EntityMessages {
     return headers;
   }
 
+  /** Whether a database can keep and compare a text: it is valid Unicode, and has no NUL. */
+  public static boolean isStorable(String text) {
+    return text.indexOf(0) < 0 && isUnicode(text);
+  }
+
   private static boolean isUnicode(String id) {
     for (int index = 0; index < id.length(); index++) {
       if (Character.isSurrogate(id.charAt(index))) {

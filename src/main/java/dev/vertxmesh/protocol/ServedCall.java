@@ -2,6 +2,7 @@ package dev.vertxmesh.protocol;
 
 import dev.vertxmesh.platform.Duplicates;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -23,6 +24,18 @@ public interface ServedCall {
   /** The entities whose calls have led to this one, the earliest first. */
   default List<String> chain() {
     return headers().getAll(EntityMessages.CHAIN);
+  }
+
+  /** The arguments of a stored call, as a proxy has written them; null for any other call. */
+  default JsonText storedArguments() {
+    return null;
+  }
+
+  /**
+   * Completes after its reply, once its effect is stored; at once unless its verticle is durable.
+   */
+  default Future<Void> stored() {
+    return Future.succeededFuture();
   }
 
   /** A copy of the headers that the caller has set. */

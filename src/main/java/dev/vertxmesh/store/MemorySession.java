@@ -62,7 +62,9 @@ final class MemorySession implements StoreSession {
 
   /** Makes all calls due earlier, and runs {@code drained} once none is due without a cause. */
   synchronized void advance(Duration time, Runnable drained) {
-    List.copyOf(calls.values()).forEach(call -> put(call.at(call.due() - time.toMillis())));
+    // The time of a reminder is rounded up, and that of the clock down.
+    long millis = time.toMillis() + 1;
+    List.copyOf(calls.values()).forEach(call -> put(call.at(call.due() - millis)));
     whenDrained.add(drained);
     reportDrained();
   }

@@ -17,6 +17,7 @@ import dev.vertxmesh.protocol.InternalMessages;
 import dev.vertxmesh.protocol.LocalActor;
 import dev.vertxmesh.protocol.ServedCall;
 import dev.vertxmesh.runtime.Traces;
+import dev.vertxmesh.store.StoreSession;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.DeploymentOptions;
@@ -44,7 +45,8 @@ import org.slf4j.LoggerFactory;
  * The instance of an entity, which is supervised like any actor. It reports to {@link EntityStates}
  * instead of to a controller.
  */
-public final class EntityActor extends Instance implements LocalActor.Part, EntityStates.Instance {
+public final class EntityActor extends Instance
+    implements LocalActor.Part, EntityStates.Instance, DurableTurns.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
   private static final Duration THREAD_CHECK = Duration.ofMillis(5);
@@ -56,6 +58,10 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   private final ShardVerticle shard;
   private final Entity<Turn> entity;
   private final long token;
+
+  /** Null unless it is durable. */
+  private final DurableTurns<?> durable;
+
   private String inbox;
   private Endpoints endpoints;
 
@@ -88,6 +94,11 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     this.entity = entity;
     this.token = token;
     this.first = first;
+    this.durable =
+        shard.host().factory() instanceof EntityFactory.Durable<?> factory
+            ? new DurableTurns<>(
+                factory, new StoreSession.Key(shard.host().name(), entity.id()), this)
+            : null;
   }
 
   /** The entity that {@code context} belongs to, also after it has stopped. */
@@ -112,7 +123,15 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
 
   // Starting
 
-  void deploy() {
+  void start() {
+    if (durable == null) {
+      shard.later(this::deploy);
+    } else {
+      durable.load(() -> shard.later(this::deploy));
+    }
+  }
+
+  private void deploy() {
     inbox = address().ofEntity(INBOXES.incrementAndGet());
     DeploymentOptions options = new DeploymentOptions(shard.host().options());
     Map<String, Object> config = new LinkedHashMap<>(2);
@@ -133,7 +152,10 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     }
     own.prepareThread();
     return Objects.requireNonNull(
-        shard.host().create(entity.id()), "the factory has returned null");
+        shard.host().factory() instanceof EntityFactory.Plain plain
+            ? plain.verticle().apply(entity.id())
+            : durable.create(),
+        "the factory has returned null");
   }
 
   @Override
@@ -186,7 +208,7 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
       Future<?> processed = consumer.apply(turn);
       if (turn.isCast()) {
         Objects.requireNonNullElse(processed, Future.succeededFuture())
-            .onComplete(done -> turn.end());
+            .onComplete(done -> turn.end(done.succeeded()));
       }
       return processed;
     };
@@ -235,7 +257,7 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
           Turn turn = take();
           if (turn != null) {
             shard.refuse(turn, EntityStates.Refusal.NO_CONSUMER, null);
-            turn.end();
+            turn.end(false);
           }
         });
   }
@@ -248,10 +270,20 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
       return null;
     }
     Turn turn = shard.states().take(entity, this, System.nanoTime());
+    if (turn != null && turn.isCancelled()) {
+      turn.confirm();
+      shard.states().onAnswered(entity, turn, System.nanoTime());
+      return null;
+    }
     if (turn != null) {
-      turn.begin(() -> shard.states().onAnswered(entity, turn, System.nanoTime()));
+      turn.begin(durable, () -> shard.states().onAnswered(entity, turn, System.nanoTime()));
     }
     return turn;
+  }
+
+  @Override
+  public boolean mayStore() {
+    return shard.actor().gate().isOpen() && !interrupted;
   }
 
   // Failing
@@ -261,6 +293,11 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
     if (!fail(DetectedBy.ESCAPE, failure)) {
       report(" has thrown an uncaught exception after its stop", DetectedBy.ESCAPE, failure);
     }
+  }
+
+  @Override
+  public void onFailed(Throwable failure) {
+    fail(DetectedBy.SELF, failure);
   }
 
   /** Terminates this instance, and returns false if it was stopping already. Thread-safe. */
@@ -388,7 +425,9 @@ public final class EntityActor extends Instance implements LocalActor.Part, Enti
   /** Lets the next instance start, once no thread runs the code of this one, or at its deadline. */
   private void release(Duration nextCheck) {
     gate().close();
-    if (interrupted && gate().lifecycle().awaitsStop() && gate().hasThreadInItsCode()) {
+    // One that undeploys itself may do so in a turn, which is still stored.
+    if ((durable != null && !durable.seal(!stopRequested))
+        || (interrupted && gate().lifecycle().awaitsStop() && gate().hasThreadInItsCode())) {
       Contexts.after(shard.home(), nextCheck, () -> release(LATER_THREAD_CHECKS));
       return;
     }

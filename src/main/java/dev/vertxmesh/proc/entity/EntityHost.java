@@ -11,7 +11,6 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,7 +22,7 @@ public final class EntityHost {
   private static final long MAX_TICK_MILLIS = 100;
 
   private final String name;
-  private final Function<String, ? extends Deployable> factory;
+  private final EntityFactory factory;
   private final DeploymentOptions options;
   private final Limits limits;
   private final Supplier<Future<String>> jvmName;
@@ -38,7 +37,7 @@ public final class EntityHost {
   public EntityHost(
       Vertx vertx,
       String name,
-      Function<String, ? extends Deployable> factory,
+      EntityFactory factory,
       DeploymentOptions options,
       Limits limits,
       Supplier<Future<String>> jvmName) {
@@ -60,8 +59,8 @@ public final class EntityHost {
     return name;
   }
 
-  Deployable create(String id) {
-    return factory.apply(id);
+  EntityFactory factory() {
+    return factory;
   }
 
   DeploymentOptions options() {

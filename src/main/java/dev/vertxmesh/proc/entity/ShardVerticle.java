@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * and carries out what those decide. Its entities terminate with its gate, and its successor waits
  * until they have stopped.
  */
-final class ShardVerticle extends VerticleBase implements EntityStates.Effects<Turn> {
+final class ShardVerticle extends VerticleBase
+    implements EntityStates.Effects<Turn>, DurableShards.Shard {
 
   private static final Logger LOG = LoggerFactory.getLogger(ShardVerticle.class);
   private static final Duration TOKEN_RETRY = Duration.ofMillis(250);
@@ -63,6 +65,7 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     home = Contexts.detachedBeside(context);
     shard = new EntityStates.Shard<>(address.incarnation(), this);
     host.onShardStarted(this);
+    durable().ifPresent(all -> all.add(address.rank(), this, host.limits().atMost()));
     actor.gate().onClose(this::terminate);
     if (!actor.gate().isOpen()) {
       return terminate();
@@ -132,6 +135,24 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
         .onSuccess(found -> message.reply(EntityMessages.toJson(found)));
   }
 
+  private Optional<DurableShards> durable() {
+    return host.factory() instanceof EntityFactory.Durable<?> factory
+        ? Optional.of(factory.shards())
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean takesStoredCalls() {
+    return actor.gate().isOpen() && !actor.gate().stopping().isComplete();
+  }
+
+  @Override
+  public void deliver(StoredCallMessage call) {
+    long now = System.nanoTime();
+    long deadline = now + host.limits().patience().toNanos();
+    states().onCall(shard, call.id(), new Turn(call, this, call.id(), false, deadline), now);
+  }
+
   /** Returns null for a valid id of this shard. */
   private String problemOf(String id) {
     if (id == null) {
@@ -141,6 +162,9 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     if (id.isEmpty() || id.codePointCount(0, id.length()) > EntityMessages.MAX_ID_LENGTH) {
       return "an id of '%s' must have from 1 to %s characters of valid Unicode"
           .formatted(host.name(), EntityMessages.MAX_ID_LENGTH);
+    }
+    if (durable().isPresent() && !EntityMessages.isStorable(id)) {
+      return "an id of '%s' cannot be stored with the character NUL".formatted(host.name());
     }
     return EntityMessages.shardOf(id) == address.rank()
         ? null
@@ -190,14 +214,14 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
   @Override
   public EntityStates.Instance start(Entity<Turn> entity, long token, Turn first) {
     EntityActor instance = new EntityActor(this, entity, token, first);
-    later(instance::deploy);
+    instance.start();
     return instance;
   }
 
   @Override
   public void confirm(Turn cast) {
     cast.keep();
-    later(() -> cast.answer(null));
+    later(cast::confirm);
   }
 
   @Override
@@ -219,8 +243,12 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
                     LOG.atWarn(),
                     () -> "a cast is dropped: " + refusal.getMessage());
           }
-          call.answer(refusal);
+          call.decline(refusal, isToBlame(reason, cause));
         });
+  }
+
+  private static boolean isToBlame(Refusal reason, Cause cause) {
+    return reason == Refusal.NO_CONSUMER || (cause != null && !DurableTurns.isOfStore(cause));
   }
 
   private Declined refusal(Turn call, Refusal reason, Cause cause) {
@@ -308,6 +336,7 @@ final class ShardVerticle extends VerticleBase implements EntityStates.Effects<T
     later(
         () -> {
           host.onShardEmpty(this);
+          durable().ifPresent(all -> all.remove(address.rank(), this));
           empty.complete();
         });
   }

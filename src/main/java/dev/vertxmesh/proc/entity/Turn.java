@@ -1,24 +1,38 @@
 package dev.vertxmesh.proc.entity;
 
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Duplicates;
 import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.platform.MessageSpans;
+import dev.vertxmesh.proc.delivery.Declined;
 import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AwaitedCalls;
+import dev.vertxmesh.protocol.JsonText;
 import dev.vertxmesh.protocol.ServedCall;
+import dev.vertxmesh.store.StoreSession;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.eventbus.ReplyException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A call for an entity, as the message that its verticle gets. Its reply ends the turn. */
 final class Turn extends EntityStates.Call implements Message<Object>, Envelope.Holder, ServedCall {
+
+  /** Ends a turn of a durable entity: it stores that, answers, and calls {@link #onEnded}. */
+  interface Ending {
+    void end(boolean succeeded, Runnable answer);
+  }
 
   private final Message<Object> message;
   private final Envelope envelope;
@@ -33,8 +47,14 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   /** Null until it is taken, and once it has ended. */
   private volatile Runnable onEnd;
 
+  /** Null unless its entity is durable. */
+  private volatile Commit commit;
+
   /** Null unless its inbox keeps it as a confirmed cast. */
   private volatile Envelope kept;
+
+  /** The first reply takes {@code ending}; {@code stored} has the outcome of that. */
+  private record Commit(AtomicReference<Ending> ending, Promise<Void> stored) {}
 
   /** A message that has not passed an inbox gets {@code defaultDeadline}. */
   Turn(
@@ -105,6 +125,33 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     }
   }
 
+  // Stored calls
+
+  /** The number of the stored call that it is, if any. */
+  long consumed() {
+    return message instanceof StoredCallMessage stored ? stored.number() : StoreSession.NONE;
+  }
+
+  /** Whether it is a reminder that an earlier turn has replaced or forgotten. */
+  boolean isCancelled() {
+    return message instanceof StoredCallMessage stored && stored.isCancelled();
+  }
+
+  @Override
+  public JsonText storedArguments() {
+    return message instanceof StoredCallMessage stored ? stored.arguments() : null;
+  }
+
+  @Override
+  public Future<Void> stored() {
+    return commit == null ? Future.succeededFuture() : commit.stored().future();
+  }
+
+  /** Names its method in a log. */
+  String describe() {
+    return Objects.requireNonNullElse(headers().get(Action.Headers.ACTION), "its inbox");
+  }
+
   // Answers
 
   /** Has its inbox count it, and pass it to the next shard, until it is {@link #release}d. */
@@ -119,9 +166,13 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     }
   }
 
-  void begin(Runnable end) {
+  /** Begins it on the current context. The {@code durable} turns may be null. */
+  void begin(DurableTurns<?> durable, Runnable end) {
     release();
     onEnd = end;
+    if (durable != null) {
+      commit = new Commit(new AtomicReference<>(durable.begin(this)), Promise.promise());
+    }
     locals.accept(Vertx.currentContext());
     ServedCall.begin(this);
   }
@@ -157,7 +208,30 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     }
   }
 
-  void end() {
+  /** Ends it without a reply. */
+  void end(boolean succeeded) {
+    end(succeeded, () -> {});
+  }
+
+  /** Returns false if it is durable, and has been ended before. */
+  private boolean end(boolean succeeded, Runnable answer) {
+    if (commit == null) {
+      answer.run();
+      onEnded();
+      return true;
+    }
+    Ending ending = commit.ending().getAndSet(null);
+    if (ending != null) {
+      ending.end(succeeded, answer);
+    }
+    return ending != null;
+  }
+
+  /** Lets the next turn begin. */
+  void onEnded() {
+    if (commit != null) {
+      commit.stored().tryComplete();
+    }
     Runnable end = onEnd;
     if (end != null) {
       onEnd = null;
@@ -166,16 +240,29 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
   }
 
   /** Answers in place of the verticle. */
-  void answer(Object body) {
-    message.reply(body);
+  void confirm() {
+    message.reply(null);
+  }
+
+  /**
+   * Fails it in place of the verticle.
+   *
+   * @param toBlame whether a stored call counts as failed, and so lets later ones pass
+   */
+  void decline(Declined refusal, boolean toBlame) {
+    if (commit != null) {
+      commit.stored().tryFail(refusal);
+    }
+    if (!toBlame && message instanceof StoredCallMessage stored) {
+      stored.giveBack();
+    } else {
+      message.reply(refusal);
+    }
   }
 
   @Override
   public void reply(Object body, DeliveryOptions options) {
-    if (!cast) {
-      message.reply(body, options);
-    }
-    end();
+    end(!(body instanceof ReplyException), cast ? () -> {} : () -> message.reply(body, options));
   }
 
   @Override
@@ -183,9 +270,12 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     if (cast) {
       throw new IllegalStateException("a cast takes no reply");
     }
-    Future<Message<R>> answered = message.replyAndRequest(body, options);
-    end();
-    return answered;
+    Promise<Message<R>> answered = Contexts.promise(shard.home().owner());
+    if (!end(true, () -> message.<R>replyAndRequest(body, options).onComplete(answered))) {
+      answered.fail("the message has already been answered");
+    }
+    stored().onFailure(answered::tryFail);
+    return answered.future();
   }
 
   @Override

@@ -15,6 +15,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerModifier;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import com.fasterxml.jackson.databind.util.NameTransformer;
@@ -47,6 +48,15 @@ final class RenamedFields extends BeanDeserializerModifier {
    * @param unread those that it has, but does not read; with the getter if that gives a primitive
    */
   private record Names(Set<String> written, Map<String, AnnotatedMember> unread) {}
+
+  /** The refusal, whose message names fields, and shows no value. */
+  static final class Mismatch extends MismatchedInputException {
+    private static final long serialVersionUID = 1L;
+
+    private Mismatch(JsonParser parser, String problem) {
+      super(parser, problem);
+    }
+  }
 
   RenamedFields(Layouts layouts, Peer peer) {
     this.layouts = layouts;
@@ -170,7 +180,7 @@ final class RenamedFields extends BeanDeserializerModifier {
       for (Sent field = sent.others; field != null && !missing.isEmpty(); field = field.earlier()) {
         if (bean.findProperty(field.name()) == null
             && !isKnown(field.name(), field.text(), value)) {
-          context.reportInputMismatch(this, "%s", describe(field.name(), missing.get(0)));
+          throw new Mismatch(sent, describe(field.name(), missing.get(0)));
         }
       }
     }

@@ -112,9 +112,16 @@ public final class TypedInterface {
         Optional.ofNullable(argument(index, "encoded", one -> one.withoutText(given)))
             .ifPresent(tree::add);
       }
-      if (tree.size() == parameters.size()) {
-        return new JsonArray(tree);
-      }
+      return tree.size() == parameters.size() ? new JsonArray(tree) : writeArguments(arguments);
+    }
+
+    /** Whether its result is {@code Void}, or Kotlin's {@code Unit}. */
+    public boolean returnsNothing() {
+      return result.isNothing();
+    }
+
+    /** As {@link #encodeArguments}, always as a text. */
+    public JsonText writeArguments(Object[] arguments) {
       JsonText[] body = new JsonText[parameters.size()];
       Arrays.setAll(body, at -> argument(at, "encoded", one -> one.encodeArgument(arguments[at])));
       return JsonText.arrayOf(body);

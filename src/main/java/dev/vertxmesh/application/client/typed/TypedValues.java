@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamWriteConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
@@ -160,6 +161,10 @@ final class TypedValues {
       return check;
     }
 
+    boolean isNothing() {
+      return isNothing;
+    }
+
     /** Whether a value is immutable and its own JSON, so that it needs no conversion. */
     boolean isPlain(Object value) {
       if (value instanceof Number number) {
@@ -290,6 +295,14 @@ final class TypedValues {
   Converter converter(JavaType type) {
     requireAccess(type);
     return new Converter(type);
+  }
+
+  Converter converter(Class<?> type) {
+    return converter(mapper.constructType(type));
+  }
+
+  BeanDescription describe(Class<?> type) {
+    return layouts.describe(mapper.constructType(type));
   }
 
   /** The converter of a field of an exception; empty if that field stays behind. */

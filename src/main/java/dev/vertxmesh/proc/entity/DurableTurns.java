@@ -1,0 +1,247 @@
+package dev.vertxmesh.proc.entity;
+
+import dev.vertxmesh.model.Cause;
+import dev.vertxmesh.model.FailureKind;
+import dev.vertxmesh.proc.delivery.Declined;
+import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.store.StoreSession;
+import dev.vertxmesh.store.StoreSession.Change;
+import dev.vertxmesh.store.StoreSession.Result;
+import dev.vertxmesh.store.StoreSession.Row;
+import dev.vertxmesh.store.StoreSession.Verdict;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Deployable;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * Makes each turn of one instance of a durable entity a transaction: it loads the state before the
+ * start, and holds back each answer until its turn is stored. Thread-safe.
+ *
+ * @param <T> the value
+ */
+final class DurableTurns<T> {
+
+  /** The instance whose turns these are. */
+  interface Owner {
+    String name();
+
+    /** Whether it has neither failed nor lost its shard, so that no successor runs. */
+    boolean mayStore();
+
+    /** Terminates it. */
+    void onFailed(Throwable failure);
+
+    void reportFailedCall(String method, Throwable failure);
+  }
+
+  /** A failed load or write. It shows no stack, because none of the application is involved. */
+  static final class StoreFailure extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    StoreFailure(String problem) {
+      super(problem, null, false, false);
+    }
+  }
+
+  private final EntityFactory.Durable<T> factory;
+  private final StoreSession.Key key;
+  private final Owner owner;
+
+  /** Null before the load, and after the start. */
+  private volatile AsyncResult<Optional<Row>> loaded;
+
+  private volatile StoredState<T> state;
+  private boolean inTurn;
+  private boolean writing;
+  private boolean sealed;
+
+  DurableTurns(EntityFactory.Durable<T> factory, StoreSession.Key key, Owner owner) {
+    this.factory = factory;
+    this.key = key;
+    this.owner = owner;
+  }
+
+  /** Whether an instance has failed for the store, and not by itself. */
+  static boolean isOfStore(Cause cause) {
+    return cause
+        .thrown()
+        .filter(one -> one.type().equals(StoreFailure.class.getName()))
+        .isPresent();
+  }
+
+  // Starting and stopping
+
+  /** Runs {@code then} once the state is loaded, or cannot be. */
+  void load(Runnable then) {
+    factory
+        .shards()
+        .storage()
+        .load(key)
+        .onComplete(
+            result -> {
+              loaded = result;
+              then.run();
+            });
+  }
+
+  Deployable create() {
+    AsyncResult<Optional<Row>> row = loaded;
+    loaded = null;
+    if (row.failed()) {
+      throw new StoreFailure("its state cannot be loaded: " + row.cause().getMessage());
+    }
+    state =
+        new StoredState<>(
+            key, factory.codec(), row.result(), () -> ThreadLocalRandom.current().nextLong());
+    return factory.verticle().apply(state);
+  }
+
+  /**
+   * Ends its writes, so that a successor may load. Returns false while it must wait for one.
+   *
+   * @param awaitTurn whether an open turn may still be stored
+   */
+  synchronized boolean seal(boolean awaitTurn) {
+    sealed |= !awaitTurn || !inTurn;
+    return sealed && !writing;
+  }
+
+  private boolean mayWrite() {
+    synchronized (this) {
+      if (sealed) {
+        return false;
+      }
+    }
+    return owner.mayStore();
+  }
+
+  // Turns
+
+  /** Begins the transaction of a turn on its context, and returns what ends it. */
+  synchronized Turn.Ending begin(Turn turn) {
+    inTurn = true;
+    return new Commit(turn, state.begin(turn, turn.consumed()));
+  }
+
+  private synchronized void setProgress(boolean stillInTurn, boolean nowWriting) {
+    inTurn = stillInTurn;
+    writing = nowWriting;
+  }
+
+  /** The end of one turn. */
+  private final class Commit implements Turn.Ending {
+
+    private final Turn turn;
+    private final StoredState<T>.Transaction transaction;
+    private final Context context = Vertx.currentContext();
+    private Runnable answer;
+
+    Commit(Turn turn, StoredState<T>.Transaction transaction) {
+      this.turn = turn;
+      this.transaction = transaction;
+    }
+
+    @Override
+    public void end(boolean succeeded, Runnable reply) {
+      answer = reply;
+      if (!succeeded) {
+        transaction.rollBack();
+        finish(List.of());
+        return;
+      }
+      Optional<Change> change;
+      try {
+        change = transaction.prepare();
+      } catch (IllegalArgumentException refused) {
+        owner.reportFailedCall(turn.describe(), refused);
+        decline(FailureKind.CODEC, Verdict.REFUSED, "nothing is stored: " + refused.getMessage());
+        finish(List.of());
+        return;
+      }
+      if (change.isEmpty()) {
+        onStored();
+      } else {
+        setProgress(true, true);
+        factory.shards().storage().write(change.get(), DurableTurns.this::mayWrite, this::onResult);
+      }
+    }
+
+    private void onResult(Result result) {
+      // A successor may have loaded before this commit, so its caller must not rely on it.
+      Verdict verdict =
+          result.verdict() == Verdict.STORED && !owner.mayStore()
+              ? Verdict.UNCERTAIN
+              : result.verdict();
+      if (verdict == Verdict.STORED) {
+        onStored();
+        return;
+      }
+      String problem = describe(verdict, result.cause());
+      FailureKind kind =
+          switch (verdict) {
+            case LOCKED -> FailureKind.BUSY;
+            case REFUSED -> FailureKind.CODEC;
+            case CONFLICT -> FailureKind.RANK_DOWN;
+            default -> FailureKind.UNREACHABLE;
+          };
+      decline(kind, verdict, problem);
+      owner.onFailed(new StoreFailure(problem));
+      finish(List.of());
+    }
+
+    private void decline(FailureKind kind, Verdict verdict, String problem) {
+      transaction.rollBack();
+      Outcome outcome = Outcome.failed(kind, owner.name() + ": " + problem);
+      turn.decline(
+          new Declined(verdict == Verdict.UNCERTAIN ? outcome : outcome.notDelivered()),
+          verdict == Verdict.LOCKED || verdict == Verdict.REFUSED);
+      answer = () -> {};
+    }
+
+    private void onStored() {
+      List<Runnable> actions = transaction.commit();
+      if (actions.isEmpty()) {
+        finish(actions);
+        return;
+      }
+      try {
+        context.runOnContext(stored -> finish(owner.mayStore() ? actions : List.of()));
+      } catch (RejectedExecutionException undeployed) {
+        finish(List.of());
+      }
+    }
+
+    /** An exception of an action terminates the instance, but its turn has happened. */
+    private void finish(List<Runnable> actions) {
+      try {
+        try {
+          actions.forEach(Runnable::run);
+        } finally {
+          answer.run();
+        }
+      } catch (RuntimeException | Error thrown) {
+        owner.onFailed(thrown);
+      }
+      setProgress(false, false);
+      turn.onEnded();
+    }
+  }
+
+  private static String describe(Verdict verdict, String cause) {
+    return switch (verdict) {
+      case CONFLICT ->
+          "nothing is stored, because somebody else has changed its row or its stored call";
+      case LOCKED -> "nothing is stored, because another transaction has locked its row";
+      case REFUSED -> "nothing is stored, because the database has refused it: " + cause;
+      case UNCERTAIN ->
+          "the turn may have been stored: "
+              + (cause.isEmpty() ? "its instance was stopped during the write" : cause);
+      default -> "nothing is stored: " + cause;
+    };
+  }
+}
