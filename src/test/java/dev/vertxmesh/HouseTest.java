@@ -84,8 +84,8 @@ class HouseTest {
   /** Classes that read the messages of the JVM, of a library or of an application. */
   private static final List<String> READ_FOREIGN_TEXT =
       List.of(
-          "arbiter/LoginFailures",
-          "arbiter/SqlError",
+          "platform/sql/LoginFailures",
+          "platform/sql/SqlError",
           "arbiter/TlsCheck",
           "host/attach/MapSerializer",
           "cli/Rollout",

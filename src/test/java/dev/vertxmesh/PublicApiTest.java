@@ -14,6 +14,7 @@ import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.node.HostVerticle;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.store.SqlStore;
 import dev.vertxmesh.testing.TestMesh;
 import java.io.IOException;
 import java.lang.reflect.Executable;
@@ -64,6 +65,7 @@ class PublicApiTest {
           // The manual names Threading without its package, and this enum has that name too.
           SpawnActors.Threading.class,
           SqlArbiter.class,
+          SqlStore.class,
           TestMesh.class);
 
   /** What configurations and commands name: classes with a constructor without parameters. */

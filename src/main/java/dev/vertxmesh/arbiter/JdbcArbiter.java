@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbiter;
 
+import dev.vertxmesh.platform.sql.SqlNames;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,7 +46,7 @@ public final class JdbcArbiter implements Arbiter {
    * @param name the exact name, without quotes
    */
   public JdbcArbiter schema(String name) {
-    return new JdbcArbiter(source, SqlSession.schema(name), deadline);
+    return new JdbcArbiter(source, SqlNames.schema(name), deadline);
   }
 
   @Override

@@ -2,7 +2,8 @@ package dev.vertxmesh.arbiter;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
-import dev.vertxmesh.arbiter.SqlError.Problem;
+import dev.vertxmesh.platform.sql.SqlError;
+import dev.vertxmesh.platform.sql.SqlError.Problem;
 import io.vertx.core.Future;
 import java.io.Closeable;
 import java.io.IOException;

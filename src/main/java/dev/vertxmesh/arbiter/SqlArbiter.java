@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbiter;
 
+import dev.vertxmesh.platform.sql.SqlNames;
 import io.vertx.core.Future;
 import io.vertx.sqlclient.SqlConnectOptions;
 import java.time.Duration;
@@ -87,7 +88,7 @@ public final class SqlArbiter implements Arbiter {
    * @param name the exact name, without quotes
    */
   public SqlArbiter schema(String name) {
-    return new SqlArbiter(this, SqlSession.schema(name));
+    return new SqlArbiter(this, SqlNames.schema(name));
   }
 
   /** The application may change its options later. The session reconnects by itself. */

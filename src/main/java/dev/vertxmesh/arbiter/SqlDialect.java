@@ -2,6 +2,7 @@ package dev.vertxmesh.arbiter;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.vertxmesh.platform.sql.SqlNames;
 import java.util.HexFormat;
 
 /**
@@ -16,6 +17,10 @@ enum SqlDialect {
   MYSQL;
 
   static final int MAX_NAME_BYTES = 1024;
+
+  SqlNames names() {
+    return this == POSTGRESQL ? SqlNames.POSTGRESQL : SqlNames.MYSQL;
+  }
 
   /** In MySQL, only a binary key distinguishes names by case and by trailing spaces. */
   String createTable(String table) {
@@ -59,19 +64,6 @@ enum SqlDialect {
           "SELECT %s, %s".formatted(encoded("current_user"), encoded("current_database()"));
       case MYSQL -> "SELECT %s, %s".formatted(encoded("CURRENT_USER()"), encoded("DATABASE()"));
     };
-  }
-
-  /** An account in a {@code GRANT}. MySQL quotes its user and its host separately. */
-  String grantee(String account) {
-    int at = this == MYSQL ? account.lastIndexOf('@') : -1;
-    return at < 0
-        ? identifier(account)
-        : identifier(account.substring(0, at)) + "@" + identifier(account.substring(at + 1));
-  }
-
-  String identifier(String name) {
-    String quote = this == POSTGRESQL ? "\"" : "`";
-    return quote + name.replace(quote, quote + quote) + quote;
   }
 
   String literal(String value) {

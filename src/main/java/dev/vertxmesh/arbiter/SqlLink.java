@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * One connection to a database, which is never replaced: once it is lost, each request fails. It is
  * a verticle of the session's Vert.x, because an undeployment also closes a socket that hangs. Its
- * futures complete on the session's thread, and an error of the server is a {@link SqlError}.
+ * futures complete on the session's thread, and an error of the server is a {@code SqlError}.
  */
 abstract class SqlLink extends VerticleBase {
 

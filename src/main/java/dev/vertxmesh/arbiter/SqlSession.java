@@ -9,7 +9,6 @@ import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,15 +52,6 @@ final class SqlSession implements Arbiter.Session, Client {
             unused -> unused.link().discard(thread));
   }
 
-  /** Returns the argument of an arbiter's method {@code schema}, or throws if it is no name. */
-  static Optional<String> schema(String name) {
-    if (Objects.requireNonNull(name, "name").isEmpty() || name.indexOf('\0') >= 0) {
-      throw new IllegalArgumentException(
-          "the name of a schema must not be empty, and must have no NUL character");
-    }
-    return Optional.of(name);
-  }
-
   private Future<SqlTable> connect(Vertx vertx, SqlLink link) {
     return vertx
         .deployVerticle(link)
@@ -72,7 +62,7 @@ final class SqlSession implements Arbiter.Session, Client {
                     .onFailure(failure -> link.discard(thread)))
         .onSuccess(login -> serverNames = link.serverNames())
         .map(login -> new SqlTable(link, login, location))
-        .recover(failure -> Future.failedFuture(LoginFailures.explain(failure)));
+        .recover(failure -> Future.failedFuture(SqlTable.explainLogin(failure)));
   }
 
   /** MySQL might truncate a longer name, and PostgreSQL cannot store a NUL. */

@@ -1,9 +1,11 @@
 package dev.vertxmesh.arbiter;
 
 import dev.vertxmesh.arbiter.Arbiter.Versioned;
-import dev.vertxmesh.arbiter.SqlError.Problem;
 import dev.vertxmesh.arbiter.SqlLink.Login;
 import dev.vertxmesh.arbiter.SqlLink.Result;
+import dev.vertxmesh.platform.sql.LoginFailures;
+import dev.vertxmesh.platform.sql.SqlError;
+import dev.vertxmesh.platform.sql.SqlError.Problem;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
@@ -147,9 +149,20 @@ final class SqlTable {
           case PRIVILEGE -> misconfigured(failure, location.privilegeAdvice(login));
           case WRONG_TABLE -> misconfigured(failure, "Replace the table with: " + createTable());
           // A pooler logs in to the server only for the first statement.
-          case LOGIN, STARTUP_PARAMETER, SETTING -> LoginFailures.explain(failure);
+          case LOGIN, STARTUP_PARAMETER, SETTING -> explainLogin(failure);
           case NO_TABLE, CONFLICT, READ_ONLY, OUTAGE -> failure;
         });
+  }
+
+  /** Returns an {@link ArbiterConfigurationException} with the remedy, or else the failure. */
+  static Throwable explainLogin(Throwable failure) {
+    String rotation =
+        SqlError.problem(failure) == Problem.LOGIN
+            ? ". If the password rotates, give SqlArbiter a supplier of options"
+            : "";
+    return LoginFailures.explain(failure)
+        .<Throwable>map(text -> new ArbiterConfigurationException(text + rotation))
+        .orElse(failure);
   }
 
   private static Throwable misconfigured(Throwable failure, String advice) {

@@ -2,8 +2,9 @@ package dev.vertxmesh.arbiter;
 
 import static dev.vertxmesh.arbiter.SqlDialect.POSTGRESQL;
 
-import dev.vertxmesh.arbiter.SqlError.Problem;
 import dev.vertxmesh.arbiter.SqlLink.Login;
+import dev.vertxmesh.platform.sql.SqlError;
+import dev.vertxmesh.platform.sql.SqlError.Problem;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class TableLocation {
   }
 
   private static String qualified(SqlDialect dialect, String schema) {
-    return dialect.identifier(schema) + "." + TABLE;
+    return dialect.names().identifier(schema) + "." + TABLE;
   }
 
   /** Completes with the table's name. */
@@ -171,11 +172,14 @@ final class TableLocation {
   /** Says what lets a user work with the table, and ends with the statements for that. */
   String privilegeAdvice(Login login) {
     SqlDialect dialect = login.dialect();
-    String user = dialect.grantee(login.account());
+    String user = dialect.names().grantee(login.account());
     String statements =
         dialect.createTable(name(dialect))
             + (dialect == POSTGRESQL && schema.isPresent()
-                ? "; GRANT USAGE ON SCHEMA " + dialect.identifier(schema.get()) + " TO " + user
+                ? "; GRANT USAGE ON SCHEMA "
+                    + dialect.names().identifier(schema.get())
+                    + " TO "
+                    + user
                 : "")
             + "; GRANT SELECT, INSERT, UPDATE ON %s TO %s;".formatted(name(dialect), user);
     return (schema.equals(configured) || dialect != POSTGRESQL

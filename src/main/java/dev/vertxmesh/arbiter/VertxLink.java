@@ -1,5 +1,6 @@
 package dev.vertxmesh.arbiter;
 
+import dev.vertxmesh.platform.sql.SqlError;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.net.NetClientOptions;

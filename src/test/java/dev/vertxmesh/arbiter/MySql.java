@@ -51,7 +51,7 @@ public final class MySql implements AutoCloseable {
   }
 
   /** Starts MariaDB from Debian's package. Skips the test if it is not installed. */
-  static MySql startMariaDb(Path directory) throws IOException {
+  public static MySql startMariaDb(Path directory) throws IOException {
     return new MySql(
         directory,
         List.of("mariadb-install-db", "--no-defaults", "--skip-test-db"),

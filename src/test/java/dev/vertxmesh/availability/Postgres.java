@@ -79,7 +79,8 @@ public final class Postgres implements AutoCloseable {
     return replica;
   }
 
-  private void launch() {
+  /** Starts the server, also after a crash. */
+  public void launch() {
     run("pg_ctl", "start", "--wait", "--log=log", "-o", "-F -k '' -h " + HOST);
   }
 

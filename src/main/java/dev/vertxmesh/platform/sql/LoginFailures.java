@@ -1,4 +1,4 @@
-package dev.vertxmesh.arbiter;
+package dev.vertxmesh.platform.sql;
 
 import java.util.List;
 import java.util.Objects;
@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * Tells the failed logins to a database that need a person from those of an outage. The drivers
  * report both with the same states, so only their words tell. What is not known here is an outage.
  */
-final class LoginFailures {
+public final class LoginFailures {
 
   private static final String CHECK_OPTIONS = "Check the URL and the options of the connection";
 
@@ -45,45 +45,41 @@ final class LoginFailures {
 
   private LoginFailures() {}
 
-  /** Returns an {@link ArbiterConfigurationException} with the remedy, or else the failure. */
-  static Throwable explain(Throwable failure) {
+  /** Returns the cause with its remedy, or nothing for an outage. */
+  public static Optional<String> explain(Throwable failure) {
     return switch (SqlError.problem(failure)) {
-      case LOGIN ->
-          misconfigured(
-              failure,
-              "Check the user, password, database and SSL mode. If the password rotates, give"
-                  + " SqlArbiter a supplier of options");
+      case LOGIN -> advise(failure, "Check the user, password, database and SSL mode");
       case STARTUP_PARAMETER ->
-          misconfigured(
+          advise(
               failure,
               "Add it to ignore_startup_parameters in pgbouncer.ini, or remove it from the"
                   + " properties of the connection");
-      case SETTING -> misconfigured(failure, CHECK_OPTIONS);
+      case SETTING -> advise(failure, CHECK_OPTIONS);
       // The drivers reject contradictory options only when they connect.
       default ->
           failure instanceof IllegalArgumentException
-              ? misconfigured(failure, CHECK_OPTIONS)
-              : knownMistake(failure).orElse(failure);
+              ? advise(failure, CHECK_OPTIONS)
+              : knownMistake(failure);
     };
   }
 
-  private static Optional<Throwable> knownMistake(Throwable failure) {
+  private static Optional<String> knownMistake(Throwable failure) {
     return MISTAKES.stream()
         .flatMap(
             mistake ->
                 Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
                     .filter(cause -> Pattern.compile(mistake.symptom()).matcher("" + cause).find())
-                    .map(cause -> misconfigured(cause, mistake.advice())))
+                    .flatMap(cause -> advise(cause, mistake.advice()).stream()))
         .findFirst();
   }
 
   /** A driver quotes the URL that it rejects, or a part of it, which may have the password. */
-  private static Throwable misconfigured(Throwable failure, String advice) {
+  private static Optional<String> advise(Throwable failure, String advice) {
     String message =
         String.valueOf(failure.getMessage())
             .replaceAll(
                 "(?s)(jdbc:\\w+:|connection string near |host:port pair |port value ).*", "$1***")
             .replaceFirst("\\.$", "");
-    return new ArbiterConfigurationException(message + ". " + advice);
+    return Optional.of(message + ". " + advice);
   }
 }

@@ -1,16 +1,17 @@
-package dev.vertxmesh.arbiter;
+package dev.vertxmesh.platform.sql;
 
 import io.vertx.core.Future;
 import io.vertx.core.VertxException;
 import java.util.Optional;
+import java.util.Set;
 
 /** An error that a database server has reported, through any driver. */
-final class SqlError extends VertxException {
+public final class SqlError extends VertxException {
 
   private static final long serialVersionUID = 1;
 
-  /** What an error means for the arbiter. */
-  enum Problem {
+  /** What an error means for an arbiter or a store. */
+  public enum Problem {
     NO_TABLE,
     /** Another client was first, and the statement has changed nothing. */
     CONFLICT,
@@ -28,20 +29,53 @@ final class SqlError extends VertxException {
     OUTAGE
   }
 
+  /** A server that stops, has no room or may not write; a connection that it has closed. */
+  private static final Set<Integer> MYSQL_OUTAGES =
+      Set.of(1021, 1040, 1053, 1114, 1180, 1290, 1461, 1836, 1927, 4031);
+
+  /** Besides those of the state 22, these errors quote a duplicate or an invalid string. */
+  private static final Set<Integer> MYSQL_QUOTATIONS = Set.of(1062, 1300, 1366, 1586, 3854);
+
   private final Problem problem;
+  private final String state;
+  private final int code;
 
   /** Only the servers of MySQL and MariaDB have a {@code code}; otherwise it is 0. */
-  SqlError(Throwable cause, String state, int code) {
+  public SqlError(Throwable cause, String state, int code) {
     super(cause.getMessage(), cause, true);
-    problem = code == 0 ? ofPostgres(String.valueOf(state), "" + getMessage()) : ofMysql(code);
+    this.state = String.valueOf(state);
+    this.code = code;
+    problem = code == 0 ? ofPostgres(this.state, "" + getMessage()) : ofMysql(code);
   }
 
-  static Problem problem(Throwable failure) {
+  /** Whether the server has objected to this statement, and would accept another. */
+  public boolean blamesStatement() {
+    return switch (problem) {
+      case CONFLICT, BUSY -> true;
+      case OUTAGE -> !state.matches("(08|25|53|57|58).*") && !MYSQL_OUTAGES.contains(code);
+      case NO_TABLE, LOGIN, STARTUP_PARAMETER, SETTING, READ_ONLY, PRIVILEGE, WRONG_TABLE -> false;
+    };
+  }
+
+  /** Whether the session or its server is read-only. */
+  public boolean refusesWrites() {
+    return problem == Problem.READ_ONLY || code == 1290 || code == 1836;
+  }
+
+  /** The message, up to where it may quote what the statement would have stored. */
+  public String withoutValues() {
+    String message = String.valueOf(getMessage());
+    return state.startsWith("22") || MYSQL_QUOTATIONS.contains(code)
+        ? message.replaceFirst("(?s)(?<=[ :])[\"'«»].*", "... (" + state + ")")
+        : message;
+  }
+
+  public static Problem problem(Throwable failure) {
     return failure instanceof SqlError error ? error.problem : Problem.OUTAGE;
   }
 
   /** Turns a conflict into an empty result. */
-  static <T> Future<Optional<T>> unlessConflict(Future<T> result) {
+  public static <T> Future<Optional<T>> unlessConflict(Future<T> result) {
     return result
         .map(Optional::of)
         .recover(
@@ -52,7 +86,7 @@ final class SqlError extends VertxException {
   }
 
   /** Whether a new connection may do better, as to a new primary or with a new user. */
-  boolean blamesConnection() {
+  public boolean blamesConnection() {
     return switch (problem) {
       case OUTAGE, LOGIN, READ_ONLY, PRIVILEGE -> true;
       case NO_TABLE, CONFLICT, BUSY, STARTUP_PARAMETER, SETTING, WRONG_TABLE -> false;
@@ -71,6 +105,7 @@ final class SqlError extends VertxException {
       case "08P01" -> ofPgBouncer(message);
       case "22023", "42704" -> Problem.SETTING;
       case "25006" -> Problem.READ_ONLY;
+      case "0A000" -> message.contains("read-write") ? Problem.READ_ONLY : Problem.OUTAGE;
       // The JDBC driver of MySQL itself refuses this.
       case "S1009" -> message.contains("is read-only") ? Problem.READ_ONLY : Problem.OUTAGE;
       // A missing privilege; no usable schema.

@@ -1,0 +1,36 @@
+package dev.vertxmesh.store;
+
+import io.vertx.pgclient.PgConnectOptions;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeAll;
+
+/** A pooler that gives each transaction the next server, and knows no prepared statements. */
+class PgBouncerStoreTest extends PostgresStoreContract {
+
+  private int port;
+  private int pools;
+
+  @BeforeAll
+  void startPooler() throws IOException {
+    port =
+        server
+            .startPooler(
+                "pool_mode = transaction",
+                "min_pool_size = 4",
+                "server_round_robin = 1",
+                "ignore_startup_parameters = extra_float_digits")
+            .port();
+  }
+
+  /** The pools take turns with the options of the driver. */
+  @Override
+  PgConnectOptions options() {
+    pools++;
+    return server
+        .options()
+        .setPort(port)
+        .setCachePreparedStatements(pools % 3 == 0)
+        .setUseLayer7Proxy(pools % 2 == 0)
+        .setPipeliningLimit(pools % 5 == 0 ? 1 : 256);
+  }
+}
