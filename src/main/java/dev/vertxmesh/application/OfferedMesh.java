@@ -16,11 +16,13 @@ import dev.vertxmesh.protocol.OfferKind;
 import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.Term;
 import dev.vertxmesh.registry.ControllerStore;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.Members;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.registry.Quorum;
+import dev.vertxmesh.registry.StoredStop;
 import dev.vertxmesh.runtime.Pacer;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.settings.UserText;
@@ -503,8 +505,28 @@ final class OfferedMesh {
             ? tell(Action.OFFER, offer.get(), DELETION_TIMEOUT)
                 .transform(answer -> retireIfDeleted(answer, job))
             : unlessOffered(job, last -> Future.failedFuture(quorum.reason()));
-    return freed.recover(
-        failure -> job.isEmpty() ? Future.succeededFuture() : stateRemains(failure));
+    return freed
+        .recover(failure -> job.isEmpty() ? Future.succeededFuture() : stateRemains(failure))
+        .compose(done -> kind == Withdrawal.FINAL ? deleteStop() : Future.succeededFuture());
+  }
+
+  /** Deletes the stored stop of a mesh that was deleted, unless a later one has replaced it. */
+  private Future<?> deleteStop() {
+    String key = StoredStop.key(spec.mesh());
+    Optional<DurableEntries> arbiter = ports.quorum().durableEntries();
+    Optional<String> stop = arbiter.map(entries -> entries.known().get(key));
+    if (stop.isEmpty() || !ports.quorum().holds()) {
+      return Future.succeededFuture();
+    }
+    return ports
+        .registry()
+        .controllers()
+        .find(spec.mesh())
+        .compose(
+            stored ->
+                stored.isPresent()
+                    ? Future.succeededFuture()
+                    : arbiter.orElseThrow().edit(texts -> texts.remove(key, stop.get())));
   }
 
   /** The controller gives no {@code answer} if it has retired already, or is late. */

@@ -65,4 +65,9 @@ public interface QuorumView {
 
   /** Calls {@code listener} on the caller's context when the quorum state may have changed. */
   Registration watch(Runnable listener);
+
+  /** What outlives all JVMs of an application; empty without an arbiter. */
+  default Optional<DurableEntries> durableEntries() {
+    return Optional.empty();
+  }
 }

@@ -3,7 +3,6 @@ package dev.vertxmesh.registry;
 import dev.vertxmesh.registry.Membership.Registration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /** What the store asks of the {@link Quorum}, and reports to it. */
 public interface StoreQuorum extends QuorumView {
@@ -48,9 +47,4 @@ public interface StoreQuorum extends QuorumView {
    * no voter list, the meshes are a restored backup, and this cluster absorbs those clusters.
    */
   default void onStoredMeshes(List<String> clusterIds) {}
-
-  /** What outlives all JVMs of an application; empty without an arbiter. */
-  default Optional<DurableEntries> durableEntries() {
-    return Optional.empty();
-  }
 }

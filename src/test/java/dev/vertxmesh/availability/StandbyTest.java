@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.ActorMesh;
+import dev.vertxmesh.KeyedMesh;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshException;
@@ -17,10 +18,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -150,6 +153,54 @@ class StandbyTest {
     await(active.leave());
     await(billing.running());
     assertThat(await(billing.ask(0, "token?", Long.class))).isGreaterThan(tokens.get(0));
+  }
+
+  @Test
+  void standbyKeepsAStopUntilItIsResumedOrWithdrawn() {
+    Mesh active = node(memory);
+    ActorMesh billing = running(active);
+    Mesh standby = node(memory);
+    ActorMesh taken = await(standby.singleton("billing", Billing::new));
+
+    await(billing.stop("migration"));
+    await(active.leave());
+    await(await(standby.singleton("other", () -> new VerticleBase() {})).running());
+
+    assertThatThrownBy(() -> await(taken.ask(0, "token?"))).hasMessageContaining("terminated");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .untilAsserted(() -> await(Future.future(standby.localReadiness())));
+    assertThat(tokens).hasSize(1);
+
+    await(taken.restart("migrated"));
+    assertThat(await(taken.ask(0, "token?", Long.class))).isGreaterThan(tokens.get(0));
+
+    await(taken.stop("for good"));
+    await(standby.withdraw("billing"));
+    running(standby);
+    assertThat(tokens).hasSize(3);
+  }
+
+  @Test
+  void keysStayStoppedThroughARestartOfAllJvms() {
+    Supplier<Future<Map<String, JsonObject>>> keys =
+        () -> Future.succeededFuture(Map.of("a", new JsonObject(), "b", new JsonObject()));
+    KeyedMesh before = await(node(memory).perKey("devices", keys, key -> new Billing()));
+    await(before.running());
+    await(before.stop("migration"));
+    close();
+
+    Mesh later = node(memory);
+    KeyedMesh after = await(later.perKey("devices", keys, key -> new Billing()));
+    await(await(later.singleton("other", () -> new VerticleBase() {})).running());
+    assertThatThrownBy(() -> await(after.ask("a", "token?", Long.class)))
+        .isInstanceOf(MeshException.class);
+    assertThat(tokens).hasSize(2);
+
+    await(after.resume());
+    await(after.running());
+    assertThat(tokens).hasSize(4);
   }
 
   @Test

@@ -10,8 +10,12 @@ import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.Addresses;
+import dev.vertxmesh.protocol.ControllerMessages.RestartRanks;
 import dev.vertxmesh.protocol.ControllerMessages.StopMesh;
+import dev.vertxmesh.protocol.MeshState;
+import dev.vertxmesh.registry.StoredStop;
 import dev.vertxmesh.simulation.SimulatedArbiter.Fault;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -117,6 +121,137 @@ class ArbiterScenariosTest extends Scenario {
     ApplicationJvm second = singleton().owner;
     second.kill();
     assertThat(takeoverFrom(List.of(second))).isLessThan(3_000);
+  }
+
+  private void stopBoth() {
+    for (String name : List.of(shop.billing, shop.feeds)) {
+      StopMesh stop = new StopMesh(name, Ranks.none(), "a migration", ofSeconds(30), false);
+      command(name, Action.STOP, stop);
+      shop.check.stopped.add(name);
+    }
+  }
+
+  private void resumeBoth() {
+    for (String name : List.of(shop.billing, shop.feeds)) {
+      shop.check.stopped.remove(name);
+      command(name, Action.RESTART, new RestartRanks(name, Ranks.none(), "done", ofSeconds(30)));
+    }
+    shop.check.awaitConvergence();
+  }
+
+  private void command(String name, Action action, Object body) {
+    Future<MeshState> done =
+        active().request(Addresses.controller(name), action, body, MeshState.class);
+    world.await(done);
+    assertThat(done.cause()).isNull();
+  }
+
+  private ApplicationJvm active() {
+    return shop.up().stream().filter(jvm -> jvm.tenure() > 0).findFirst().orElseThrow();
+  }
+
+  /** Lets another JVM take over, and returns the earlier one as its standby. */
+  private ApplicationJvm replaceActive() {
+    ApplicationJvm earlier = active();
+    cutOff(List.of(earlier));
+    loseArbiter(earlier);
+    world.run(ofSeconds(50));
+    assertThat(active()).isNotSameAs(earlier);
+    return earlier;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void stopOutlastsEveryJvm(boolean clustered) {
+    shop.isClustered = clustered;
+    start(3);
+    stopBoth();
+
+    world.await(shop.shutDown(active()));
+    world.run(ofMinutes(1));
+    shop.powerOff(active());
+    world.run(ofMinutes(1));
+    world.await(shop.shutDown(active()));
+    shop.version.put(shop.feeds, 20);
+    shop.launch();
+    world.run(ofMinutes(1));
+    assertThat(shop.check.serving(shop.billing)).isEmpty();
+    assertThat(shop.check.serving(shop.feeds)).isEmpty();
+
+    resumeBoth();
+    world.await(shop.shutDown(active()));
+    shop.start(1);
+    shop.check.awaitConvergence();
+    assertThat(shop.check.serving(shop.feeds)).hasSize(20);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void jvmWithAnOutdatedRecordFollowsTheStopAndTheResumptionThatItHasMissed(boolean resumes) {
+    shop.isClustered = false;
+    start(2);
+    if (resumes) {
+      stopBoth();
+    }
+    ApplicationJvm earlier = replaceActive();
+    if (resumes) {
+      resumeBoth();
+    } else {
+      stopBoth();
+    }
+
+    world.await(shop.shutDown(active()));
+    world.run(ofMinutes(2));
+
+    assertThat(active()).isSameAs(earlier);
+    assertThat(shop.check.serving(shop.billing)).hasSize(resumes ? 1 : 0);
+    assertThat(shop.check.serving(shop.feeds)).hasSize(resumes ? 12 : 0);
+  }
+
+  @Test
+  void stopReachesTheOtherSideOfAPartition() {
+    start(2);
+    cutOff(holderFirst().subList(1, 2));
+    world.run(ofSeconds(40));
+    stopBoth();
+
+    ApplicationJvm first = active();
+    world.await(shop.shutDown(first));
+    world.run(ofMinutes(2));
+
+    assertThat(active()).isNotSameAs(first);
+    assertThat(shop.check.serving(shop.billing)).isEmpty();
+    resumeBoth();
+  }
+
+  @Test
+  void stopOfSomeRanksReachesTheStandby() {
+    shop.isClustered = false;
+    start(2);
+    command(
+        shop.feeds,
+        Action.STOP,
+        new StopMesh(shop.feeds, Ranks.of(3), "bad", ofSeconds(30), false));
+
+    world.await(shop.shutDown(active()));
+    world.run(ofMinutes(1));
+
+    assertThat(shop.check.serving(shop.feeds)).hasSize(11).noneMatch(one -> one.rank == 3);
+  }
+
+  @Test
+  void stopOfANameThatNobodyOffersExpires() {
+    start(1);
+    stopBoth();
+    world.await(shop.shutDown(active()));
+    shop.version.remove(shop.feeds);
+    shop.launch().jvm.wallOrigin += Duration.ofDays(9).toMillis();
+
+    world.run(ofMinutes(15));
+
+    assertThat(active().quorum().durableEntries().orElseThrow().known())
+        .containsKey(StoredStop.key(shop.billing))
+        .doesNotContainKey(StoredStop.key(shop.feeds));
   }
 
   @Test

@@ -140,6 +140,7 @@ public final class PlanRunner {
       tokens.ifPresent(FencingTokens::skipToClock);
     }
     Optional<String> noToken = tokens.flatMap(FencingTokens::prepare);
+    succession.sharedStop().review();
     Assignments before = mesh.assignments;
     Rollout rollout = mesh.rollout();
     Plan plan = plan(observed(noToken));

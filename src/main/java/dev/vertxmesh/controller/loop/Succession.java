@@ -56,6 +56,7 @@ public final class Succession {
   private final MeshRegistration registration;
   private final Snapshot snapshot;
   private final ControllerContext scope;
+  private final SharedStop sharedStop;
   private long timer = Scheduler.NO_TIMER;
   private long ranksTimer = Scheduler.NO_TIMER;
   private long retryTimer = Scheduler.NO_TIMER;
@@ -96,7 +97,12 @@ public final class Succession {
     this.registration = registration;
     this.snapshot = snapshot;
     this.scope = mesh.scope();
+    this.sharedStop = new SharedStop(mesh);
     this.revision = revision;
+  }
+
+  SharedStop sharedStop() {
+    return sharedStop;
   }
 
   /** Continues the lineage of the record that this controller has taken over. */
@@ -275,7 +281,9 @@ public final class Succession {
             holds -> {
               lineage =
                   lineage.propose(new Lineage.Command(registration.latest().node(), revision + 1));
-              return put(state, Durability.DISK).recover(this::withdraw);
+              return put(state, Durability.DISK)
+                  .compose(stored -> sharedStop.store(state.desired()))
+                  .recover(this::withdraw);
             });
   }
 

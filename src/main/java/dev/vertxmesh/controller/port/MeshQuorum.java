@@ -2,6 +2,7 @@ package dev.vertxmesh.controller.port;
 
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.registry.ControllerQuorum;
+import dev.vertxmesh.registry.DurableEntries;
 import dev.vertxmesh.registry.Quorum;
 import dev.vertxmesh.registry.TokenCeiling;
 import io.vertx.core.Future;
@@ -77,6 +78,11 @@ public final class MeshQuorum {
   /** The source of fencing tokens; empty without an arbiter. */
   public Optional<TokenCeiling> tokenCeiling() {
     return quorum.tokenCeiling();
+  }
+
+  /** What outlives all JVMs of an application; empty without an arbiter. */
+  public Optional<DurableEntries> durableEntries() {
+    return quorum.durableEntries();
   }
 
   String reason() {

@@ -9,6 +9,7 @@ import dev.vertxmesh.registry.FencedEntries;
 import dev.vertxmesh.registry.FencedEntry;
 import dev.vertxmesh.registry.JobState;
 import dev.vertxmesh.registry.StoreQuorum;
+import dev.vertxmesh.registry.StoredStop;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.runtime.storage.Round.Answer;
 import io.vertx.core.Future;
@@ -159,6 +160,16 @@ final class ReplicatedEntries implements FencedEntries {
         unused(offered).filter(entry -> lastUse(entry).isBefore(limit)).toList();
     forget(old.stream().filter(expired::contains).toList());
     expired = Set.copyOf(old);
+    quorum.durableEntries().ifPresent(record -> expireStops(record, offered, limit));
+  }
+
+  private static void expireStops(DurableEntries record, Set<String> offered, Instant limit) {
+    Set<Map.Entry<String, String>> old = StoredStop.expired(record.known(), offered, limit);
+    if (!old.isEmpty()) {
+      record
+          .edit(texts -> texts.entrySet().removeAll(old))
+          .onFailure(failure -> LOG.debug("unused stops stay in the arbiter's record", failure));
+    }
   }
 
   private void evict(Set<String> offered) {
