@@ -91,6 +91,9 @@ final class Application {
   /** What the list is that Hazelcast gives the JVMs that start from now on. */
   ListedMembers.Kind memberList = ListedMembers.Kind.COMPLETE;
 
+  /** Whether its JVMs know that no two share a kernel, as on the machines of Docker Swarm. */
+  boolean hasSeparateKernels;
+
   /** By how much the list lags that a new JVM reads. */
   Supplier<Duration> listLag = () -> Duration.ZERO;
 

@@ -171,13 +171,14 @@ final class ApplicationJvm implements SimulatedControllers.Environment {
   }
 
   private Future<?> start() {
-    Voter voter =
+    Voter diskless =
         Voter.diskless(
             name,
             member.localNode(),
             pod,
             settings.get(MeshSettings.QUORUM_TIMEOUT),
             jvm.instant());
+    Voter voter = application.hasSeparateKernels ? diskless.onKernel(pod) : diskless;
     Supplier<Set<String>> pods = application.nodeList(this);
     boolean hasOwnList = application.hasNodeList && application.isClustered;
     Votes votes =

@@ -30,11 +30,13 @@ final class ApplicationRuns {
     INITIAL_NODES,
     LAGGING_LIST,
     MANY_NAMES,
-    VERSIONS;
+    VERSIONS,
+    PARTIAL_LIST;
 
     static Kind of(long seed) {
       return switch (Math.floorMod(-seed, 25)) {
-        case 7, 8, 12 -> PLAIN;
+        case 7, 8 -> PLAIN;
+        case 12 -> PARTIAL_LIST;
         case 1, 2, 11 -> PLATFORM;
         case 3, 4 -> CRASH_LOOP;
         case 5 -> NEIGHBOURS;
@@ -56,6 +58,7 @@ final class ApplicationRuns {
         case APART -> 0.4;
         case LAGGING_LIST -> 0.5;
         case NEIGHBOURS -> 1;
+        case PARTIAL_LIST -> 0;
         default -> 0.7;
       };
     }
@@ -119,6 +122,7 @@ final class ApplicationRuns {
       case APART -> runApart(1);
       case INITIAL_NODES -> runApart(dice.pick(List.of(2, 2, 3)));
       case LAGGING_LIST -> runWithLaggingList();
+      case PARTIAL_LIST -> runWithPartialList();
       case MANY_NAMES -> runManyNames();
       case VERSIONS -> runWithVersions();
       default -> runAlone(0.2, this::anyFault);
@@ -164,6 +168,39 @@ final class ApplicationRuns {
     application.nextNames(dice.random.nextInt(1, 3)).forEach(application::launch);
     world.run(dice.between(0, 15_000));
     world.faults.partition(old, Network.Block.DROP, dice.between(20_000, 150_000));
+  }
+
+  /** A DNS name drops the machines that its reader cannot reach, or its answer is cached. */
+  private void runWithPartialList() {
+    application.memberList =
+        dice.chance(0.7) ? ListedMembers.Kind.REACHABLE : ListedMembers.Kind.CACHED;
+    application.hasSeparateKernels = true;
+    world.history.step("the list is " + application.memberList);
+    application.start(dice.random.nextInt(1, 4));
+    for (int rounds = dice.random.nextInt(1, 4); rounds > 0; rounds--) {
+      application.start(dice.random.nextInt(application.up().size() > 1 ? 0 : 1, 3));
+      application.check.awaitConvergence();
+      splitList();
+      faults.recover();
+    }
+  }
+
+  /** No JVM starts alone behind the partition, because it could not know of the others. */
+  private void splitList() {
+    List<ApplicationJvm> all = dice.shuffled(application.up());
+    List<ApplicationJvm> side = all.subList(0, dice.random.nextInt(1, all.size()));
+    List<String> added = application.nextNames(dice.pick(List.of(0, 0, 1, 2)));
+    List<Machine> machines =
+        Stream.concat(side.stream().map(jvm -> jvm.pod), added.stream())
+            .map(world::machine)
+            .toList();
+    world.faults.partition(
+        machines, dice.pick(List.of(Network.Block.values())), dice.between(20_000, 300_000));
+    for (String pod : added) {
+      world.run(dice.between(0, 60_000));
+      application.launch(pod);
+    }
+    faults.pause();
   }
 
   /** The few names recur, as in a rollback, and some JVMs have no version, as in release 0.9. */
