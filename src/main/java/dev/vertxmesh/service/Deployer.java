@@ -91,7 +91,7 @@ public final class Deployer {
         () -> attempt(request),
         () ->
             ErrorCode.CONFLICT.because(
-                "service %s is still changing, so nothing was deployed: see `mesh describe %1$s`"
+                "service %s is still changing, or a host does not answer, so nothing was deployed: see `mesh describe %1$s`"
                     .formatted(request.service())));
   }
 
@@ -118,7 +118,7 @@ public final class Deployer {
       if (service.isEmpty() && stored.flatMap(SpawnMesh::service).isEmpty()) {
         procs.ifPresent(Deployer::refuse);
       }
-      return preview(request, service, stored, hosts).map(Optional::of);
+      return preview(request, service, stored, hosts);
     }
     if (procs.isEmpty()) {
       if (stored.isPresent()) {
@@ -217,9 +217,9 @@ public final class Deployer {
 
   /**
    * Unless the request names an order, an update is stop-first if the two versions would each save
-   * a copy of one file.
+   * a copy of one file. Empty while a host does not answer that.
    */
-  private Future<Target> resolveUpdate(
+  private Future<Optional<Target>> resolveUpdate(
       DeployService request, ServiceState current, List<HostRecord> hosts) {
     return resolve(request, Optional.of(current.spec()), hosts)
         .compose(
@@ -229,16 +229,24 @@ public final class Deployer {
                         && OptionTable.UPDATE_ORDER.of(request).isEmpty()
                         && Stream.of(current.spec(), target.spec())
                             .anyMatch(Target::hasOwnDirectory)
-                    ? askAll(
-                            hosts,
-                            Action.FIND_UNSHARED,
-                            new FindUnshared(target.service()),
-                            Unshared.class,
-                            QUERY_WAIT)
-                        .map(
-                            found -> found.stream().flatMap(one -> one.file().stream()).findFirst())
-                        .map(file -> file.map(target::stoppingFirstFor).orElse(target))
-                    : Future.succeededFuture(target));
+                    ? withOrderOfFiles(target, hosts)
+                    : Future.succeededFuture(Optional.of(target)));
+  }
+
+  private Future<Optional<Target>> withOrderOfFiles(Target target, List<HostRecord> hosts) {
+    FindUnshared query = new FindUnshared(target.service());
+    return askAll(hosts, Action.FIND_UNSHARED, query, Unshared.class, QUERY_WAIT)
+        .map(
+            answers -> {
+              boolean isKnown =
+                  answers.stream()
+                      .noneMatch(one -> one.failed() && Services.isUnanswered(one.cause()));
+              return results(answers).stream()
+                  .flatMap(one -> one.file().stream())
+                  .findFirst()
+                  .map(target::stoppingFirstFor)
+                  .or(() -> isKnown ? Optional.of(target) : Optional.empty());
+            });
   }
 
   /** Adds a warning if the replicas do not fit into the memory of the hosts that answer. */
@@ -250,28 +258,32 @@ public final class Deployer {
     return askAll(
             hosts, Action.DESCRIBE_HOST, new DescribeHost(List.of()), HostState.class, PROC_TIMEOUT)
         .map(
-            known -> MemoryAdvice.ofService(target.service(), target.replicas(), heap.get(), known))
+            states ->
+                MemoryAdvice.ofService(
+                    target.service(), target.replicas(), heap.get(), results(states)))
         .map(warning -> warning.map(target::withWarning).orElse(target));
   }
 
-  /** Asks the hosts that run procs, and returns the answers of those that give one. */
-  private <T> Future<List<T>> askAll(
+  /** Asks the hosts that run procs, and completes once each has answered or failed. */
+  private <T> Future<List<Future<T>>> askAll(
       List<HostRecord> hosts, Action action, Object query, Class<T> type, Duration timeout) {
     List<Future<T>> answers =
         hosts.stream()
             .filter(one -> one.maxProcs() > 0)
             .map(one -> services.transport().ask(one.address(), action, query, type, timeout))
             .toList();
-    return Future.join(answers)
-        .otherwiseEmpty()
-        .map(all -> answers.stream().filter(Future::succeeded).map(Future::result).toList());
+    return Future.join(answers).otherwiseEmpty().map(answers);
+  }
+
+  private static <T> List<T> results(List<Future<T>> answers) {
+    return answers.stream().filter(Future::succeeded).map(Future::result).toList();
   }
 
   /**
    * Performs a dry run: compares the request with the desired state, without waiting for a
    * deployment in progress.
    */
-  private Future<Deployed> preview(
+  private Future<Optional<Deployed>> preview(
       DeployService request,
       Optional<Service> service,
       Optional<SpawnMesh> stored,
@@ -286,8 +298,8 @@ public final class Deployer {
         current ->
             current
                 .map(found -> resolveUpdate(request, found, hosts))
-                .orElseGet(() -> resolve(request, Optional.empty(), hosts))
-                .map(target -> target.preview(current)));
+                .orElseGet(() -> resolve(request, Optional.empty(), hosts).map(Optional::of))
+                .map(found -> found.map(target -> target.preview(current))));
   }
 
   // The first deployment
@@ -367,7 +379,11 @@ public final class Deployer {
                 !state.settled() || state.stopped()
                     ? retry()
                     : resolveUpdate(request, state, hosts)
-                        .compose(target -> update(service, state, target)),
+                        .compose(
+                            found ->
+                                found
+                                    .map(target -> update(service, state, target))
+                                    .orElseGet(Deployer::retry)),
             retryIf(ErrorCode.NOT_FOUND::matches));
   }
 

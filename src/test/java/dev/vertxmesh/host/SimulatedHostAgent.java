@@ -15,6 +15,7 @@ import dev.vertxmesh.protocol.HostMessages.DescribeHost;
 import dev.vertxmesh.protocol.HostMessages.HostState;
 import dev.vertxmesh.protocol.HostMessages.SpawnProcs;
 import dev.vertxmesh.protocol.QuorumLease;
+import dev.vertxmesh.protocol.ServiceMessages.Unshared;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.HostRecord;
 import dev.vertxmesh.registry.Members;
@@ -32,6 +33,7 @@ import io.vertx.core.Handler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The shipped parts of a {@link HostAgent} over simulated processes. */
 public final class SimulatedHostAgent {
@@ -150,6 +152,10 @@ public final class SimulatedHostAgent {
 
   public void serve(BeforeUpdateRuns runs) {
     endpoint.on(Action.BEFORE_UPDATE, RunQuery.class, runs::onQuery);
+  }
+
+  public void serveUnshared(Supplier<Future<Unshared>> answer) {
+    endpoint.on(Action.FIND_UNSHARED, Object.class, query -> answer.get());
   }
 
   /** Adopts a replica of an earlier run of this host; precedes {@link #open}. */

@@ -14,6 +14,7 @@ import dev.vertxmesh.protocol.MeshState;
 import dev.vertxmesh.protocol.QuorumLease;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.ServiceMessages.Unshared;
 import dev.vertxmesh.protocol.Transport;
 import dev.vertxmesh.registry.ControllerStore;
 import dev.vertxmesh.registry.HostRecord;
@@ -58,6 +59,9 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
 
   Duration quorumSince = Duration.ZERO;
   Duration quorumUntil = Duration.ZERO;
+
+  /** The file of a service that two versions cannot share. */
+  Future<Unshared> unshared = Future.succeededFuture(new Unshared(Optional.empty()));
 
   private final World world;
   private final RegistryClient registry;
@@ -122,6 +126,7 @@ final class Host implements SimulatedControllers.Environment, SimulatedHostAgent
     this.store = new MeshStore(ports, settings, name, stateDirectory());
     this.agent = new SimulatedHostAgent(this, record, settings);
     agent.serve(new BeforeUpdateRuns(jvm, now.toEpochMilli(), world.migrations.launcher(jvm)));
+    agent.serveUnshared(() -> unshared);
     this.controllers = new SimulatedControllers(this, settings);
   }
 
