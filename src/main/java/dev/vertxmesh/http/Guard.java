@@ -7,6 +7,7 @@ import io.vertx.ext.auth.User;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.AuthenticationHandler;
+import io.vertx.ext.web.handler.AuthorizationHandler;
 import io.vertx.ext.web.handler.ChainAuthHandler;
 import io.vertx.ext.web.handler.OAuth2AuthHandler;
 import io.vertx.ext.web.handler.OtpAuthHandler;
@@ -49,6 +50,12 @@ final class Guard {
       "this guard would admit everybody who is logged in to the application, because it takes the"
           + " user from the session. Add the login handler to the application's own route, and pass"
           + " an AuthorizationHandler that requires a role as the guard";
+
+  private static final String UNSEEN =
+      "on the module path, an asynchronous guard may hide a login handler that admits everybody who"
+          + " is logged in. Start the JVM with --add-exports"
+          + " io.vertx.web/io.vertx.ext.web.impl=dev.vertxmesh, or pass an AuthorizationHandler as"
+          + " the guard";
 
   private final Handler<RoutingContext> handler;
   private final AtomicBoolean hasLogged = new AtomicBoolean();
@@ -130,16 +137,34 @@ final class Guard {
     Set<Class<?>> passedBy = request.get(PASSED_BY);
     // On the module path, the guard has had no view.
     passedBy.addAll(callingAuthenticationHandlers());
-    if (passedBy.isEmpty() || !request.get(HAD_USER, false) || !hasForeignUser(request)) {
+    if (!request.get(HAD_USER, false) || !hasForeignUser(request)) {
       rememberLogin(request);
+    } else if (passedBy.isEmpty()) {
+      if (mayHideLogin(request)) {
+        refuseGuard(request, UNSEEN);
+      } else {
+        request.next();
+      }
     } else if (passedBy.stream().anyMatch(Guard::mayTakeUserFromSession)) {
-      refuseGuard(request);
+      refuseGuard(request, ADMITS_ALL);
     } else {
       judgeAlone(
           request,
           alone -> view(alone, request, () -> {}),
           alone -> refuseRequestOrGuard(request, alone));
     }
+  }
+
+  /** Without a view, only the stack shows a login handler, and an asynchronous step unwinds it. */
+  private boolean mayHideLogin(RoutingContext request) {
+    return !(handler instanceof AuthorizationHandler)
+        && !GuardView.isPossible(request)
+        && STACK.walk(
+            frames ->
+                frames.noneMatch(
+                    frame ->
+                        frame.getDeclaringClass() == Guard.class
+                            && frame.getMethodName().equals("judge")));
   }
 
   private static boolean mayTakeUserFromSession(Class<?> type) {
@@ -204,7 +229,7 @@ final class Guard {
     if (alone.statusCode() == 500
         && alone.failure() != null
         && String.valueOf(alone.failure().getMessage()).startsWith("No session - did you forget")) {
-      refuseGuard(request);
+      refuseGuard(request, ADMITS_ALL);
     } else {
       refuse(request, alone);
     }
@@ -234,10 +259,10 @@ final class Guard {
   }
 
   /** A login handler inside the application's own guard shows only once it has passed a user. */
-  private void refuseGuard(RoutingContext request) {
+  private void refuseGuard(RoutingContext request, String why) {
     if (!hasLogged.getAndSet(true)) {
-      LOG.error("the page at {} refuses its requests: {}", request.mountPoint(), ADMITS_ALL);
+      LOG.error("the page at {} refuses its requests: {}", request.mountPoint(), why);
     }
-    request.fail(403, new IllegalStateException(ADMITS_ALL));
+    request.fail(403, new IllegalStateException(why));
   }
 }

@@ -27,18 +27,24 @@ record GuardView(
   private static final StackWalker STACK =
       StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
+  private static Class<?>[] interfacesOf(RoutingContext context) {
+    return Stream.<Class<?>>iterate(context.getClass(), Objects::nonNull, Class::getSuperclass)
+        .flatMap(type -> Arrays.stream(type.getInterfaces()))
+        .distinct()
+        .toArray(Class<?>[]::new);
+  }
+
   /** A sub-router needs all interfaces of a context, so there is no view if one is not exported. */
-  RoutingContext create() {
-    Class<?>[] interfaces =
-        Stream.<Class<?>>iterate(context.getClass(), Objects::nonNull, Class::getSuperclass)
-            .flatMap(type -> Arrays.stream(type.getInterfaces()))
-            .distinct()
-            .toArray(Class<?>[]::new);
+  static boolean isPossible(RoutingContext context) {
     Module own = GuardView.class.getModule();
-    return Arrays.stream(interfaces)
-            .allMatch(one -> one.getModule().isExported(one.getPackageName(), own))
+    return Arrays.stream(interfacesOf(context))
+        .allMatch(one -> one.getModule().isExported(one.getPackageName(), own));
+  }
+
+  RoutingContext create() {
+    return isPossible(context)
         ? (RoutingContext)
-            Proxy.newProxyInstance(context.getClass().getClassLoader(), interfaces, this)
+            Proxy.newProxyInstance(context.getClass().getClassLoader(), interfacesOf(context), this)
         : context;
   }
 

@@ -25,6 +25,8 @@ class ModularApplicationIT {
       """
       module shop {
         requires dev.vertxmesh;
+        requires io.vertx.auth.common;
+        requires io.vertx.web;
         exports dev.vertxmesh.guest;
       }
       """;
@@ -38,14 +40,26 @@ class ModularApplicationIT {
       throws IOException, InterruptedException {
     compile();
 
-    List<String> warnings = warnings(run(List.of()));
+    List<String> warnings = warnings(run(SixCalls.class, List.of()));
     assertThat(warnings).hasSize(1);
     String warning = warnings.get(0);
     assertThat(EnumSet.complementOf(EnumSet.of(Capability.HEARTBEATS, Capability.RESOURCES)))
         .allSatisfy(lost -> assertThat(warning).contains("(" + lost.title() + ")"));
 
     String options = warning.substring(warning.indexOf(ADVICE) + ADVICE.length());
-    assertThat(warnings(run(List.of(options.split(" "))))).isEmpty();
+    assertThat(warnings(run(SixCalls.class, List.of(options.split(" "))))).isEmpty();
+  }
+
+  @Test
+  void guardThatMayHideALoginAdmitsNoCustomer() throws IOException, InterruptedException {
+    compile();
+    String export = "io.vertx.web/io.vertx.ext.web.impl=dev.vertxmesh";
+
+    assertThat(run(GuardedPages.class, List.of()))
+        .contains("login: 403", "late: 403", "role: 200")
+        .anyMatch(line -> line.contains("--add-exports " + export));
+    assertThat(run(GuardedPages.class, List.of("--add-exports", export)))
+        .contains("login: 401", "late: 200", "role: 200");
   }
 
   private static List<String> warnings(List<String> log) {
@@ -65,11 +79,13 @@ class ModularApplicationIT {
                 "-d",
                 folder.resolve("classes").toString(),
                 descriptor.toString(),
-                "src/test/java/dev/vertxmesh/guest/SixCalls.java");
+                "src/test/java/dev/vertxmesh/guest/SixCalls.java",
+                "src/test/java/dev/vertxmesh/guest/GuardedPages.java");
     assertThat(status).isZero();
   }
 
-  private List<String> run(List<String> options) throws IOException, InterruptedException {
+  private List<String> run(Class<?> program, List<String> options)
+      throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(options);
     command.add(0, Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
@@ -78,7 +94,7 @@ class ModularApplicationIT {
             "--module-path",
             libraries() + File.pathSeparator + folder.resolve("classes"),
             "--module",
-            "shop/" + SixCalls.class.getName(),
+            "shop/" + program.getName(),
             String.valueOf(FreePorts.one())));
     Path log = folder.resolve("log");
     Process process =
