@@ -182,7 +182,12 @@ public final class Postgres implements AutoCloseable {
 
   /** Runs statements on a connection of their own, and returns a line for each row. Blocks. */
   public String sql(String statements) {
-    return run("psql", "-XqAt", "-h", HOST, "-U", NAME, "-c", statements).strip();
+    return sql(NAME, statements);
+  }
+
+  /** As {@link #sql(String)}, in another database. */
+  public String sql(String database, String statements) {
+    return run("psql", "-XqAt", "-h", HOST, "-U", NAME, "-c", statements, database).strip();
   }
 
   /** Creates a database from a {@code pg_dump} of the usual one. */
