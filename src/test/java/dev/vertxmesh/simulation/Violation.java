@@ -29,6 +29,8 @@ final class Violation extends AssertionError {
     KEYS("18. The keys come to match their table, and an edit touches no other key"),
     JOBS("19. A job runs, never twice for a planned time, and never twice at once"),
     ENTITIES("20. Each call of an entity has one outcome, and is begun at most once and in order"),
+    DURABLE_ENTITIES(
+        "21. The history of a durable entity is linearizable, and a stored call takes effect once"),
     NO_EXCEPTION("No exception escapes");
 
     final String text;

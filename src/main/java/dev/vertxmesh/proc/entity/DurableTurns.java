@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.entity;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.FailureKind;
-import dev.vertxmesh.proc.delivery.Declined;
 import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.store.StoreSession;
 import dev.vertxmesh.store.StoreSession.Change;
@@ -10,11 +9,10 @@ import dev.vertxmesh.store.StoreSession.Result;
 import dev.vertxmesh.store.StoreSession.Row;
 import dev.vertxmesh.store.StoreSession.Verdict;
 import io.vertx.core.AsyncResult;
-import io.vertx.core.Context;
 import io.vertx.core.Deployable;
-import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -24,10 +22,10 @@ import java.util.concurrent.ThreadLocalRandom;
  *
  * @param <T> the value
  */
-final class DurableTurns<T> {
+public final class DurableTurns<T> {
 
   /** The instance whose turns these are. */
-  interface Owner {
+  public interface Owner {
     String name();
 
     /** Whether it has neither failed nor lost its shard, so that no successor runs. */
@@ -37,6 +35,31 @@ final class DurableTurns<T> {
     void onFailed(Throwable failure);
 
     void reportFailedCall(String method, Throwable failure);
+  }
+
+  /** The call that a turn serves. */
+  public interface Call {
+
+    /** The number of the stored call that it is, or {@code StoreSession.NONE}. */
+    long consumed();
+
+    /** Names its method in a log. */
+    String describe();
+
+    /**
+     * Fails it in place of the verticle.
+     *
+     * @param toBlame whether a stored call counts as failed, and so lets later ones pass
+     */
+    void decline(Outcome refusal, boolean toBlame);
+
+    /** Lets the next turn begin. */
+    void onEnded();
+  }
+
+  /** Ends a turn, once: stores it if it has succeeded, and then runs {@code answer}. */
+  public interface Ending {
+    void end(boolean succeeded, Runnable answer);
   }
 
   /** A failed load or write. It shows no stack, because none of the application is involved. */
@@ -60,24 +83,23 @@ final class DurableTurns<T> {
   private boolean writing;
   private boolean sealed;
 
-  DurableTurns(EntityFactory.Durable<T> factory, StoreSession.Key key, Owner owner) {
+  public DurableTurns(EntityFactory.Durable<T> factory, StoreSession.Key key, Owner owner) {
     this.factory = factory;
     this.key = key;
     this.owner = owner;
   }
 
-  /** Whether an instance has failed for the store, and not by itself. */
-  static boolean isOfStore(Cause cause) {
-    return cause
-        .thrown()
-        .filter(one -> one.type().equals(StoreFailure.class.getName()))
-        .isPresent();
+  /** Whether a refused call has failed by its entity, and not by a move, a limit or the store. */
+  public static boolean isToBlame(EntityStates.Refusal reason, Cause cause) {
+    return cause == null
+        ? reason == EntityStates.Refusal.NO_CONSUMER
+        : cause.thrown().filter(one -> one.type().equals(StoreFailure.class.getName())).isEmpty();
   }
 
   // Starting and stopping
 
   /** Runs {@code then} once the state is loaded, or cannot be. */
-  void load(Runnable then) {
+  public void load(Runnable then) {
     factory
         .shards()
         .storage()
@@ -89,7 +111,7 @@ final class DurableTurns<T> {
             });
   }
 
-  Deployable create() {
+  public Deployable create() {
     AsyncResult<Optional<Row>> row = loaded;
     loaded = null;
     if (row.failed()) {
@@ -106,7 +128,7 @@ final class DurableTurns<T> {
    *
    * @param awaitTurn whether an open turn may still be stored
    */
-  synchronized boolean seal(boolean awaitTurn) {
+  public synchronized boolean seal(boolean awaitTurn) {
     sealed |= !awaitTurn || !inTurn;
     return sealed && !writing;
   }
@@ -122,10 +144,10 @@ final class DurableTurns<T> {
 
   // Turns
 
-  /** Begins the transaction of a turn on its context, and returns what ends it. */
-  synchronized Turn.Ending begin(Turn turn) {
+  /** Begins the transaction of a turn, whose actions then run on {@code context}. */
+  public synchronized Ending begin(Call turn, Executor context) {
     inTurn = true;
-    return new Commit(turn, state.begin(turn, turn.consumed()));
+    return new Commit(turn, state.begin(turn, turn.consumed()), context);
   }
 
   private synchronized void setProgress(boolean stillInTurn, boolean nowWriting) {
@@ -134,14 +156,15 @@ final class DurableTurns<T> {
   }
 
   /** The end of one turn. */
-  private final class Commit implements Turn.Ending {
+  private final class Commit implements Ending {
 
-    private final Turn turn;
+    private final Call turn;
     private final StoredState<T>.Transaction transaction;
-    private final Context context = Vertx.currentContext();
+    private final Executor context;
     private Runnable answer;
 
-    Commit(Turn turn, StoredState<T>.Transaction transaction) {
+    Commit(Call turn, StoredState<T>.Transaction transaction, Executor context) {
+      this.context = context;
       this.turn = turn;
       this.transaction = transaction;
     }
@@ -198,7 +221,7 @@ final class DurableTurns<T> {
       transaction.rollBack();
       Outcome outcome = Outcome.failed(kind, owner.name() + ": " + problem);
       turn.decline(
-          new Declined(verdict == Verdict.UNCERTAIN ? outcome : outcome.notDelivered()),
+          verdict == Verdict.UNCERTAIN ? outcome : outcome.notDelivered(),
           verdict == Verdict.LOCKED || verdict == Verdict.REFUSED);
       answer = () -> {};
     }
@@ -210,7 +233,7 @@ final class DurableTurns<T> {
         return;
       }
       try {
-        context.runOnContext(stored -> finish(owner.mayStore() ? actions : List.of()));
+        context.execute(() -> finish(owner.mayStore() ? actions : List.of()));
       } catch (RejectedExecutionException undeployed) {
         finish(List.of());
       }

@@ -115,7 +115,8 @@ final class ShardVerticle extends VerticleBase
     String id = message.headers().get(EntityMessages.ID);
     String problem = problemOf(id);
     if (problem != null) {
-      message.reply(declined(FailureKind.REFUSED, ErrorCode.BAD_REQUEST.code(), problem));
+      message.reply(
+          new Declined(declined(FailureKind.REFUSED, ErrorCode.BAD_REQUEST.code(), problem)));
       return;
     }
     long now = System.nanoTime();
@@ -235,23 +236,16 @@ final class ShardVerticle extends VerticleBase
     call.release();
     later(
         () -> {
-          Declined refusal = refusal(call, reason, cause);
+          Outcome refusal = refusal(call, reason, cause);
           if (dropped) {
             LineLimiter.of(home.owner())
-                .log(
-                    "entity cast",
-                    LOG.atWarn(),
-                    () -> "a cast is dropped: " + refusal.getMessage());
+                .log("entity cast", LOG.atWarn(), () -> "a cast is dropped: " + refusal.describe());
           }
-          call.decline(refusal, isToBlame(reason, cause));
+          call.decline(refusal, DurableTurns.isToBlame(reason, cause));
         });
   }
 
-  private static boolean isToBlame(Refusal reason, Cause cause) {
-    return reason == Refusal.NO_CONSUMER || (cause != null && !DurableTurns.isOfStore(cause));
-  }
-
-  private Declined refusal(Turn call, Refusal reason, Cause cause) {
+  private Outcome refusal(Turn call, Refusal reason, Cause cause) {
     String name = nameOf(call.id());
     int busy = ErrorCode.UNAVAILABLE.code();
     return switch (reason) {
@@ -290,20 +284,18 @@ final class ShardVerticle extends VerticleBase
               call.isCast()
                   ? name + " has no consumer for casts: call a served interface through a proxy"
                   : name + " takes no calls: its start() needs MeshContext.of(context).serve");
-      case START_FAILED -> new Declined(failed(name, cause).notDelivered());
+      case START_FAILED -> failed(name, cause).notDelivered();
       case SHARD_STOPPED ->
-          new Declined(
-              Outcome.refused(AskReply.Refused.stopping(host.name(), Ranks.of(address.rank())))
-                  .asReturned());
+          Outcome.refused(AskReply.Refused.stopping(host.name(), Ranks.of(address.rank())))
+              .asReturned();
       case OVERTAKEN ->
           declined(
               FailureKind.RANK_DOWN,
               Outcome.NO_CODE,
               name + " was stopped before it had begun the call, and later casts have passed it");
       case INTERRUPTED ->
-          new Declined(
-              Outcome.failed(FailureKind.RANK_DOWN, name + " was stopped before it had answered"));
-      case FAILED -> new Declined(failed(name, cause));
+          Outcome.failed(FailureKind.RANK_DOWN, name + " was stopped before it had answered");
+      case FAILED -> failed(name, cause);
     };
   }
 
@@ -313,8 +305,8 @@ final class ShardVerticle extends VerticleBase
     return Outcome.ended(new MeshEvent(host.name(), Ranks.of(address.rank()), end));
   }
 
-  private static Declined declined(FailureKind kind, int code, String problem) {
-    return new Declined(Outcome.refused(Ranks.none(), kind, code, problem).notDelivered());
+  private static Outcome declined(FailureKind kind, int code, String problem) {
+    return Outcome.refused(Ranks.none(), kind, code, problem).notDelivered();
   }
 
   @Override

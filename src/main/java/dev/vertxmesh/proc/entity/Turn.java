@@ -6,9 +6,11 @@ import dev.vertxmesh.platform.LocalMessage;
 import dev.vertxmesh.platform.MessageSpans;
 import dev.vertxmesh.proc.delivery.Declined;
 import dev.vertxmesh.proc.delivery.Envelope;
+import dev.vertxmesh.proc.entity.DurableTurns.Ending;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.AwaitedCalls;
 import dev.vertxmesh.protocol.JsonText;
+import dev.vertxmesh.protocol.Outcome;
 import dev.vertxmesh.protocol.ServedCall;
 import dev.vertxmesh.store.StoreSession;
 import io.vertx.core.Context;
@@ -27,12 +29,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A call for an entity, as the message that its verticle gets. Its reply ends the turn. */
-final class Turn extends EntityStates.Call implements Message<Object>, Envelope.Holder, ServedCall {
-
-  /** Ends a turn of a durable entity: it stores that, answers, and calls {@link #onEnded}. */
-  interface Ending {
-    void end(boolean succeeded, Runnable answer);
-  }
+final class Turn extends EntityStates.Call
+    implements Message<Object>, Envelope.Holder, ServedCall, DurableTurns.Call {
 
   private final Message<Object> message;
   private final Envelope envelope;
@@ -127,8 +125,8 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
 
   // Stored calls
 
-  /** The number of the stored call that it is, if any. */
-  long consumed() {
+  @Override
+  public long consumed() {
     return message instanceof StoredCallMessage stored ? stored.number() : StoreSession.NONE;
   }
 
@@ -147,8 +145,8 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     return commit == null ? Future.succeededFuture() : commit.stored().future();
   }
 
-  /** Names its method in a log. */
-  String describe() {
+  @Override
+  public String describe() {
     return Objects.requireNonNullElse(headers().get(Action.Headers.ACTION), "its inbox");
   }
 
@@ -171,7 +169,9 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     release();
     onEnd = end;
     if (durable != null) {
-      commit = new Commit(new AtomicReference<>(durable.begin(this)), Promise.promise());
+      Context context = Vertx.currentContext();
+      Ending ending = durable.begin(this, task -> context.runOnContext(stored -> task.run()));
+      commit = new Commit(new AtomicReference<>(ending), Promise.promise());
     }
     locals.accept(Vertx.currentContext());
     ServedCall.begin(this);
@@ -227,8 +227,8 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     return ending != null;
   }
 
-  /** Lets the next turn begin. */
-  void onEnded() {
+  @Override
+  public void onEnded() {
     if (commit != null) {
       commit.stored().tryComplete();
     }
@@ -244,12 +244,9 @@ final class Turn extends EntityStates.Call implements Message<Object>, Envelope.
     message.reply(null);
   }
 
-  /**
-   * Fails it in place of the verticle.
-   *
-   * @param toBlame whether a stored call counts as failed, and so lets later ones pass
-   */
-  void decline(Declined refusal, boolean toBlame) {
+  @Override
+  public void decline(Outcome outcome, boolean toBlame) {
+    Declined refusal = new Declined(outcome);
     if (commit != null) {
       commit.stored().tryFail(refusal);
     }
