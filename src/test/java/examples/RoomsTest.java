@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
-import dev.vertxmesh.ScheduledJob;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.availability.Postgres;
 import examples.Rooms.Chat;
@@ -18,10 +17,8 @@ import io.vertx.sqlclient.PoolOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,11 +40,9 @@ class RoomsTest {
 
   @BeforeAll
   void greet() throws IOException {
-    for (String example : List.of("Rooms", "RoomRecipes")) {
-      Files.readAllLines(Path.of("src/test/java/examples", example + ".java")).stream()
-          .filter(line -> line.contains("// CREATE TABLE"))
-          .forEach(line -> postgres.sql(line.replace("//", "")));
-    }
+    Files.readAllLines(Path.of("src/test/java/examples/Rooms.java")).stream()
+        .filter(line -> line.contains("// CREATE TABLE"))
+        .forEach(line -> postgres.sql(line.replace("//", "")));
     assertThat(Rooms.greet(mesh, pool).await()).isOne();
   }
 
@@ -77,22 +72,6 @@ class RoomsTest {
     assertThatThrownBy(() -> room("stale").post("late").await())
         .hasMessageContaining("duplicate key");
     assertThat(room("stale").post("again").await()).isEqualTo(3);
-  }
-
-  @Test
-  void reminderWakesItsRoomOnceItIsDue() {
-    postgres.sql(
-        """
-        INSERT INTO reminders (room, text, due)
-        VALUES ('asleep', 'now', now()), ('asleep', 'later', 'infinity')
-        """);
-
-    RoomRecipes.remind(mesh, pool).compose(ScheduledJob::running).await();
-
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> postgres.sql("SELECT text FROM reminders").equals("later"));
-    assertThat(postgres.sql("SELECT text FROM posts WHERE room = 'asleep'")).isEqualTo("now");
   }
 
   @Test

@@ -73,11 +73,11 @@ final class SimulatedStore implements StoreSession {
   }
 
   /** A request takes effect at some time between the call and its answer. */
-  private <T> Future<T> remote(Supplier<Future<T>> request) {
+  private <T> Future<T> remote(Duration delay, Supplier<Future<T>> request) {
     Context caller = timeline.current();
     Promise<T> answer = Promise.promise();
     timeline.after(
-        latency(),
+        delay,
         () -> {
           Future<T> result = request.get();
           timeline.schedule(caller, latency().toMillis(), () -> answer.handle(result));
@@ -87,6 +87,7 @@ final class SimulatedStore implements StoreSession {
 
   private <T> Future<T> query(Supplier<Future<T>> request) {
     return remote(
+        latency(),
         () ->
             fails()
                 ? Future.failedFuture("the database is away")
@@ -99,7 +100,11 @@ final class SimulatedStore implements StoreSession {
 
   @Override
   public Future<List<Result>> write(List<Change> changes) {
-    return remote(() -> Future.succeededFuture(decide(changes)));
+    Duration delay =
+        faulty && breaksItsLimit && timeline.chance(0.003)
+            ? timeline.between(6_000, 25_000)
+            : latency();
+    return remote(delay, () -> Future.succeededFuture(decide(changes)));
   }
 
   private List<Result> decide(List<Change> changes) {
