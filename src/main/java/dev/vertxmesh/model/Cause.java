@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Why a rank failed or stopped, and how that was detected.
@@ -94,19 +95,12 @@ public record Cause(
   }
 
   Cause brief() {
-    Optional<ExceptionInfo> withoutStack = thrown.map(ExceptionInfo::brief);
-    return new Cause(
-        learned,
-        message,
-        withoutStack,
-        exit,
-        List.of(),
-        Optional.empty(),
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(
+        copy -> {
+          copy.thrown = thrown.map(ExceptionInfo::brief);
+          copy.output = List.of();
+          copy.postMortem = Optional.empty();
+        });
   }
 
   /**
@@ -130,34 +124,12 @@ public record Cause(
 
   /** Returns a copy with the given trace. */
   public Cause in(Optional<String> other) {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        other,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(copy -> copy.trace = other);
   }
 
   /** Returns a copy that records whether a message or a request has caused the failure. */
   public Cause byInput(boolean caused) {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        caused ? Optional.of(true) : Optional.empty());
+    return with(copy -> copy.input = caused ? Optional.of(true) : Optional.empty());
   }
 
   /** Whether a message or a request has caused the failure, so that no back-off applies. */
@@ -167,66 +139,22 @@ public record Cause(
 
   /** Returns a copy with the given message. */
   public Cause says(String other) {
-    return new Cause(
-        learned,
-        other,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(copy -> copy.message = other);
   }
 
   /** Returns a copy with the given process exit. */
   public Cause exited(Exit how) {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        Optional.of(how),
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(copy -> copy.exit = Optional.of(how));
   }
 
   /** Returns a copy with the last lines that the process printed. */
   public Cause printed(List<String> lines) {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        exit,
-        lines,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(copy -> copy.output = lines);
   }
 
   /** Returns a copy with post-mortem details of the process. */
   public Cause found(ExitEvidence found) {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        Optional.of(found),
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+    return with(copy -> copy.postMortem = Optional.of(found));
   }
 
   /** Returns a copy that records, also in its message, how many requests a stop interrupted. */
@@ -234,76 +162,72 @@ public record Cause(
     String extended = message + "; " + Vocabulary.interrupted(requests);
     return requests == 0
         ? this
-        : new Cause(
-            learned,
-            extended,
-            thrown,
-            exit,
-            output,
-            postMortem,
-            trace,
-            Optional.of(requests),
-            abandoned,
-            dropped,
-            input);
+        : says(extended).with(copy -> copy.interrupted = Optional.of(requests));
   }
 
   /** Returns a copy for a replacement that was given up. */
   public Cause abandoning() {
-    return new Cause(
-        learned,
-        message,
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        Optional.of(true),
-        dropped,
-        input);
+    return with(copy -> copy.abandoned = Optional.of(true));
   }
 
   /** Returns a copy that counts dropped casts, in {@link #dropped} and in its message. */
   public Cause dropping(int casts) {
-    return new Cause(
-        learned,
-        Vocabulary.dropped(casts) + " (" + message + ")",
-        thrown,
-        exit,
-        output,
-        postMortem,
-        trace,
-        interrupted,
-        abandoned,
-        Optional.of(casts),
-        input);
+    return says(Vocabulary.dropped(casts) + " (" + message + ")")
+        .with(copy -> copy.dropped = Optional.of(casts));
   }
 
   /** Returns a copy without the secrets that an application may have printed or thrown. */
   public Cause masked(Secrets secrets) {
+    return with(
+        copy -> {
+          copy.message = secrets.mask(message);
+          copy.thrown = thrown.map(exception -> exception.masked(secrets));
+          copy.output = output.stream().map(secrets::mask).toList();
+          copy.postMortem = postMortem.map(found -> masked(found, secrets));
+        });
+  }
+
+  private static ExitEvidence masked(ExitEvidence found, Secrets secrets) {
+    return new ExitEvidence(
+        found.pid(),
+        found.host(),
+        found.memory(),
+        found.crashReport(),
+        found.lastWords().map(secrets::mask),
+        found.startedAt(),
+        found.lastSeenAt(),
+        found.endedAt());
+  }
+
+  private Cause with(Consumer<Copy> change) {
+    Copy copy = new Copy();
+    change.accept(copy);
     return new Cause(
         learned,
-        secrets.mask(message),
-        thrown.map(exception -> exception.masked(secrets)),
-        exit,
-        output.stream().map(secrets::mask).toList(),
-        postMortem.map(
-            found ->
-                new ExitEvidence(
-                    found.pid(),
-                    found.host(),
-                    found.memory(),
-                    found.crashReport(),
-                    found.lastWords().map(secrets::mask),
-                    found.startedAt(),
-                    found.lastSeenAt(),
-                    found.endedAt())),
-        trace,
-        interrupted,
-        abandoned,
-        dropped,
-        input);
+        copy.message,
+        copy.thrown,
+        copy.exit,
+        copy.output,
+        copy.postMortem,
+        copy.trace,
+        copy.interrupted,
+        copy.abandoned,
+        copy.dropped,
+        copy.input);
+  }
+
+  /** The components of a copy while they are changed. */
+  private final class Copy {
+    String message = message();
+    Optional<ExceptionInfo> thrown = thrown();
+    Optional<Exit> exit = exit();
+    List<String> output = output();
+    Optional<ExitEvidence> postMortem = postMortem();
+    Optional<String> trace = trace();
+    Optional<Integer> interrupted = interrupted();
+    Optional<Boolean> abandoned = abandoned();
+    Optional<Integer> dropped = dropped();
+    Optional<Boolean> input = input();
   }
 
   /**
