@@ -25,7 +25,7 @@ public final class ClientTimers {
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> handler) {
-          return Stream.of(CLIENTS).anyMatch(handler.getName()::startsWith) && !callsBack(handler);
+          return isOfClient(handler) && !isRetry(handler);
         }
       };
 
@@ -36,9 +36,14 @@ public final class ClientTimers {
     return handler != null && OF_CLIENT.get(handler.getClass());
   }
 
+  private static boolean isOfClient(Class<?> handler) {
+    return Stream.of(CLIENTS).anyMatch(handler.getName()::startsWith);
+  }
+
   /** The retry of a circuit breaker would run the operation of a stopped verticle. */
-  private static boolean callsBack(Class<?> handler) {
-    return Arrays.stream(handler.getDeclaredFields())
-        .anyMatch(captured -> captured.getType() == Handler.class);
+  static boolean isRetry(Class<?> handler) {
+    return isOfClient(handler)
+        && Arrays.stream(handler.getDeclaredFields())
+            .anyMatch(captured -> captured.getType() == Handler.class);
   }
 }

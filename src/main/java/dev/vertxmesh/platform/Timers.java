@@ -88,17 +88,31 @@ public final class Timers {
     /** Fails the promises of a one-shot timer, as in {@code id -> promise.complete()}. */
     @Override
     public void fail(String reason) {
-      Object handler = continuation();
-      Class<?> type = handler.getClass();
-      if (isPeriodic(timer) || !(type.isSynthetic() || type.isAnonymousClass())) {
-        return;
+      if (!isPeriodic(timer)) {
+        failPromisesOf(continuation(), reason);
       }
-      for (Field captured : type.getDeclaredFields()) {
-        if (Promise.class.isAssignableFrom(captured.getType())
-            && !Modifier.isStatic(captured.getModifiers())
-            && PrivateMembers.read(captured, handler) instanceof Promise<?> promise) {
-          promise.tryFail(new CancellationException(reason));
-        }
+    }
+  }
+
+  /**
+   * A client's retry has its promise in a further handler. Other callbacks are not searched,
+   * because they may be shared, or their promises may be completed by work that continues.
+   */
+  private static void failPromisesOf(Object handler, String reason) {
+    Class<?> type = handler.getClass();
+    if (!(type.isSynthetic() || type.isAnonymousClass())) {
+      return;
+    }
+    for (Field captured : type.getDeclaredFields()) {
+      Object value =
+          Modifier.isStatic(captured.getModifiers())
+              ? null
+              : PrivateMembers.read(captured, handler);
+      if (value instanceof Promise<?> promise
+          && Promise.class.isAssignableFrom(captured.getType())) {
+        promise.tryFail(new CancellationException(reason));
+      } else if (value instanceof Handler<?> && ClientTimers.isRetry(type)) {
+        failPromisesOf(value, reason);
       }
     }
   }

@@ -27,6 +27,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.shareddata.AsyncMap;
 import io.vertx.ext.web.client.WebClient;
 import io.vertx.ext.web.client.WebClientOptions;
@@ -150,6 +151,10 @@ class SharedClientsTest {
       return Contexts.on(context, task);
     }
 
+    boolean closing() {
+      return ((ContextInternal) context).closeFuture().isClosed();
+    }
+
     void onDelivery() {
       lateDeliveries.addAndGet(closed ? 1 : 0);
     }
@@ -193,7 +198,8 @@ class SharedClientsTest {
     "reply, WORKER",
     "reply on the Vertx of main, EVENT_LOOP",
     "timer, EVENT_LOOP",
-    "promise of a timer, EVENT_LOOP"
+    "promise of a timer, EVENT_LOOP",
+    "retry of a breaker, EVENT_LOOP"
   })
   void badMessageRollsBackTwentyTransactionsOfOneCall(String kind, ThreadingModel threading) {
     EntityMesh entities = entities(NEVER, new DeploymentOptions().setThreadingModel(threading));
@@ -218,7 +224,12 @@ class SharedClientsTest {
       case "reply" -> user.own().eventBus().request("silent", "", patient);
       case "reply on the Vertx of main" -> main.eventBus().request("silent", "", patient);
       case "timer" -> user.own().timer(HOUR_MS);
-      default -> Future.future(due -> main.setTimer(HOUR_MS, due::complete));
+      case "promise of a timer" -> Future.future(due -> main.setTimer(HOUR_MS, due::complete));
+      // The retries of an operation that has begun after the stop still run.
+      default ->
+          CircuitBreaker.create("retry", main, new CircuitBreakerOptions().setMaxRetries(1))
+              .retryPolicy((failure, count) -> user.closing() ? 1 : HOUR_MS)
+              .execute(() -> Future.failedFuture("try again"));
     };
   }
 
