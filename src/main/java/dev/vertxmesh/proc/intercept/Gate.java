@@ -299,10 +299,11 @@ public final class Gate {
   }
 
   /**
-   * Drops the contexts, so that the verticles can be garbage-collected while other ranks of their
-   * spawn keep running.
+   * Notes that the successor may start, and drops the contexts, so that the verticles can be
+   * garbage-collected while other ranks of their spawn keep running.
    */
   public synchronized void forgetContexts() {
+    lifecycle.onUndeployed(false);
     context = null;
     finisher = null;
     stoppingParts = () -> false;
