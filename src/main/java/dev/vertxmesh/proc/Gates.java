@@ -28,8 +28,6 @@ import org.slf4j.Logger;
 final class Gates {
 
   private static final Logger LOG = StderrLogging.logger(Gates.class);
-  private static final Duration FIRST_THREAD_CHECK = Duration.ofMillis(5);
-  private static final Duration LATER_THREAD_CHECKS = Duration.ofMillis(250);
 
   private final AgentContext agent;
   private final Spawn spawn;
@@ -139,21 +137,18 @@ final class Gates {
   }
 
   void onUndeployed(Ranks ranks) {
-    onUndeployed(ranks, FIRST_THREAD_CHECK);
+    ranks.stream().forEach(this::onUndeployed);
+    release(ranks);
   }
 
-  private void onUndeployed(Ranks ranks, Duration nextCheck) {
-    ranks.stream().mapToObj(this::of).forEach(this::onUndeployed);
-    Ranks running = ranks.minus(release(ranks));
-    if (!running.isEmpty()) {
-      after(nextCheck, () -> onUndeployed(running, LATER_THREAD_CHECKS));
-    }
-  }
-
-  private void onUndeployed(Gate gate) {
+  private void onUndeployed(int rank) {
+    Gate gate = of(rank);
     boolean overdue = gate.lifecycle().isStuck();
-    gate.lifecycle().onUndeployed(singleton && gate.hasThreadInItsCode());
-    if (overdue && gate.lifecycle().isReleased()) {
+    Future<?> released =
+        gate.release(agent.context(), () -> singleton && gate.hasThreadInItsCode());
+    if (!released.isComplete()) {
+      released.onComplete(done -> agent.queue().add(() -> release(Ranks.of(rank))));
+    } else if (overdue) {
       agent.lateReleases().incrementAndGet();
     }
   }
@@ -169,15 +164,7 @@ final class Gates {
   /** Stops waiting for terminated ranks, and returns those that are abandoned. */
   Ranks force(Ranks ranks) {
     Ranks overdue = ranks.intersect(undeploying);
-    Ranks.Builder suspects = Ranks.builder();
-    for (int rank : overdue.stream().toArray()) {
-      if (of(rank).lifecycle().onDeadline()) {
-        suspects.add(rank);
-      }
-      of(rank).closeServers();
-      of(rank).stopWaiting();
-    }
-    checkStuckLater(suspects.build());
+    checkStuckLater(filter(overdue, rank -> of(rank).abandon()));
     return release(overdue);
   }
 
@@ -221,7 +208,6 @@ final class Gates {
 
   private Ranks release(Ranks candidates) {
     Ranks released = released(candidates);
-    released.stream().forEach(rank -> of(rank).forgetContexts());
     Ranks awaited = released.intersect(undeploying);
     if (!awaited.isEmpty()) {
       undeploying = undeploying.minus(awaited);

@@ -258,7 +258,6 @@ final class SupervisedActor extends Instance implements ShardActor {
 
   /** Prepares the context of the actor, or of one of its children. */
   private void prepare(OwnedContext owned) {
-    owned.prepareThread();
     // Their config must stay unmodified, so the address is stored in the context instead.
     if (isService() || staysAvailable() || spawn.hasKeys()) {
       owned.context().put(ActorAddress.CONTEXT_KEY, address());

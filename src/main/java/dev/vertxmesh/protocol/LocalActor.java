@@ -67,7 +67,9 @@ public interface LocalActor {
   }
 
   /** Whether it is the verticle of the key with this id, and still takes messages. Thread-safe. */
-  boolean servesKey(String id);
+  default boolean servesKey(String id) {
+    return false;
+  }
 
   /**
    * Its inbox, if it is draining. The drain then also waits for the asks that are put into it in

@@ -283,7 +283,7 @@ final class FakeActor {
   }
 
   private void onUndeployed() {
-    lifecycle.onUndeployed(threadInItsCode);
+    lifecycle.onUndeployed(spawn.runsSingleton() && threadInItsCode);
     stopCause.ifPresent(cause -> end(Status.STOPPED, cause));
     checkRelease();
   }

@@ -2,7 +2,6 @@ package dev.vertxmesh.proc.entity;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
-import dev.vertxmesh.model.Secrets;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Duplicates;
@@ -28,7 +27,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -49,8 +47,6 @@ public final class EntityActor extends Instance
     implements LocalActor.Part, EntityStates.Instance, DurableTurns.Owner {
 
   private static final Logger LOG = LoggerFactory.getLogger(EntityActor.class);
-  private static final Duration THREAD_CHECK = Duration.ofMillis(5);
-  private static final Duration LATER_THREAD_CHECKS = Duration.ofMillis(250);
 
   /** Different ids may have the same token, but need different inboxes. */
   private static final AtomicLong INBOXES = new AtomicLong();
@@ -150,7 +146,6 @@ public final class EntityActor extends Instance
     if (shard.actor().gate().stopping().isComplete()) {
       gate().beginStop();
     }
-    own.prepareThread();
     return Objects.requireNonNull(
         shard.host().factory() instanceof EntityFactory.Plain plain
             ? plain.verticle().apply(entity.id())
@@ -172,7 +167,7 @@ public final class EntityActor extends Instance
     first = null;
     if (failure != null) {
       fail(DetectedBy.START, failure);
-      release(THREAD_CHECK);
+      release();
       return;
     }
     deployment = id;
@@ -385,13 +380,12 @@ public final class EntityActor extends Instance
             report(" has not stopped in time", DetectedBy.REQUEST, new TimeoutException(problem));
           }
           requestStop();
-          gate().closeServers();
-          gate().stopWaiting();
+          gate().abandon();
           if (inStop && context().threadingModel() == ThreadingModel.VIRTUAL_THREAD) {
             // This interrupts the await() that keeps Vert.x from undeploying it.
             OwnedContext.of(context()).ifPresent(OwnedContext::close);
           }
-          release(THREAD_CHECK);
+          release();
         });
   }
 
@@ -402,7 +396,7 @@ public final class EntityActor extends Instance
       // A closing Vert.x also undeploys the abandoned instances.
       gate().lifecycle().onDeadline();
     }
-    gate().contextClosed().onComplete(closed -> shard.later(() -> release(THREAD_CHECK)));
+    gate().contextClosed().onComplete(closed -> shard.later(this::release));
     // The stop() of an abandoned instance would save its state beside its successor.
     inStop = gate().lifecycle().awaitsStop();
     return inStop;
@@ -423,16 +417,17 @@ public final class EntityActor extends Instance
   }
 
   /** Lets the next instance start, once no thread runs the code of this one, or at its deadline. */
-  private void release(Duration nextCheck) {
+  private void release() {
     gate().close();
+    gate()
+        .release(shard.home(), this::isBusy)
+        .onComplete(released -> shard.states().onStopped(entity, this, System.nanoTime()));
+  }
+
+  private boolean isBusy() {
     // One that undeploys itself may do so in a turn, which is still stored.
-    if ((durable != null && !durable.seal(!stopRequested))
-        || (interrupted && gate().lifecycle().awaitsStop() && gate().hasThreadInItsCode())) {
-      Contexts.after(shard.home(), nextCheck, () -> release(LATER_THREAD_CHECKS));
-      return;
-    }
-    gate().forgetContexts();
-    shard.states().onStopped(entity, this, System.nanoTime());
+    return (durable != null && !durable.seal(!stopRequested))
+        || (interrupted && gate().lifecycle().awaitsStop() && gate().hasThreadInItsCode());
   }
 
   @Override
@@ -454,11 +449,6 @@ public final class EntityActor extends Instance
   }
 
   @Override
-  public void onChildStart(OwnedContext child) {
-    child.prepareThread();
-  }
-
-  @Override
   public void reportFailedCall(String method, Throwable failure) {
     report(" has failed a call of " + method, DetectedBy.SELF, failure);
   }
@@ -476,21 +466,6 @@ public final class EntityActor extends Instance
   @Override
   public void report(Cause handled) {
     shard.actor().report(handled);
-  }
-
-  @Override
-  public boolean onRunFailed(Cause cause) {
-    return shard.actor().onRunFailed(cause);
-  }
-
-  @Override
-  public void onRunSucceeded() {
-    shard.actor().onRunSucceeded();
-  }
-
-  @Override
-  public String givenName() {
-    return shard.host().name();
   }
 
   @Override
@@ -515,45 +490,5 @@ public final class EntityActor extends Instance
   @Override
   public Optional<DrainingInbox> drainingInbox() {
     return shard.actor().drainingInbox();
-  }
-
-  @Override
-  public boolean servesKey(String id) {
-    return false;
-  }
-
-  @Override
-  public Secrets secrets() {
-    return Secrets.NONE;
-  }
-
-  @Override
-  public boolean isolates() {
-    return false;
-  }
-
-  @Override
-  public boolean isService() {
-    return false;
-  }
-
-  @Override
-  public boolean startsFirst() {
-    return false;
-  }
-
-  @Override
-  public boolean staysAvailable() {
-    return false;
-  }
-
-  @Override
-  public boolean staysInThisJvm() {
-    return false;
-  }
-
-  @Override
-  public Optional<String> portGroup() {
-    return Optional.empty();
   }
 }

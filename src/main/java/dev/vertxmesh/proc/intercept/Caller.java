@@ -13,7 +13,7 @@ import java.util.function.Function;
 
 /**
  * The actor on whose behalf a verticle calls Vert.x. The {@link Deployable} of an actor implements
- * it.
+ * it. The defaults are those of an entity.
  */
 public interface Caller extends LocalActor {
 
@@ -62,9 +62,11 @@ public interface Caller extends LocalActor {
   void report(Cause handled);
 
   /** Notes a failed run of a job. Returns false if the log has it as a part of an outage. */
-  boolean onRunFailed(Cause cause);
+  default boolean onRunFailed(Cause cause) {
+    return true;
+  }
 
-  void onRunSucceeded();
+  default void onRunSucceeded() {}
 
   /** Logs the unexpected failure of a typed call, and records it for the page. Thread-safe. */
   void reportFailedCall(String method, Throwable failure);
@@ -76,34 +78,50 @@ public interface Caller extends LocalActor {
   default void onRouterNotFound() {}
 
   /** The name that the application has given to its mesh. */
-  String givenName();
+  default String givenName() {
+    return mesh();
+  }
 
   /** The values of its key or its service, which no copy of an exception may show. */
-  Secrets secrets();
+  default Secrets secrets() {
+    return Secrets.NONE;
+  }
 
   /** Whether an exception in a unit of work fails only that unit. */
-  boolean isolates();
+  default boolean isolates() {
+    return false;
+  }
 
-  boolean isService();
+  default boolean isService() {
+    return false;
+  }
 
-  boolean startsFirst();
+  default boolean startsFirst() {
+    return false;
+  }
 
   /**
    * Whether {@code Mesh.deployVerticle} has deployed it: it then serves until its successor runs.
    */
-  boolean staysAvailable();
+  default boolean staysAvailable() {
+    return false;
+  }
 
   /** Whether it is supervised by the application's own JVM, and never moves. */
-  boolean staysInThisJvm();
+  default boolean staysInThisJvm() {
+    return false;
+  }
 
   /** The name under which it shares ports with the actors of other procs, if it does. */
-  Optional<String> portGroup();
+  default Optional<String> portGroup() {
+    return Optional.empty();
+  }
 
   /** The context of the actor itself, which closes after those of its children. */
   Context context();
 
   /** Watches a verticle that the actor has deployed. */
-  void onChildStart(OwnedContext child);
+  default void onChildStart(OwnedContext child) {}
 
   /** The actor whose verticle, or one of whose descendants, is running on this thread. */
   static Optional<Caller> current() {

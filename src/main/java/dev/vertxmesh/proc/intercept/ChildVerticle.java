@@ -76,6 +76,7 @@ public final class ChildVerticle implements Deployable {
    * might never complete, and would keep its ports and consumers.
    */
   private Future<?> start() throws Exception {
+    own.prepareThread();
     actor.onChildStart(own);
     Future<?> started = actor.start(verticle, own.context());
     started.onSuccess(result -> own.onStarted());

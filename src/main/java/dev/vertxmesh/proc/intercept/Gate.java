@@ -2,6 +2,7 @@ package dev.vertxmesh.proc.intercept;
 
 import dev.vertxmesh.platform.Capability;
 import dev.vertxmesh.platform.CloseHooks;
+import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.VertxThreads;
 import dev.vertxmesh.proc.delivery.Envelope;
 import dev.vertxmesh.proc.lifecycle.Lifecycle;
@@ -10,6 +11,7 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
 public final class Gate {
 
   private static final String ABANDONED = "the actor has terminated, and is no longer waited for";
+  private static final Duration FIRST_CHECK = Duration.ofMillis(5);
+  private static final Duration LATER_CHECKS = Duration.ofMillis(250);
   private static final AtomicReferenceFieldUpdater<Gate, Waits> WAITS =
       AtomicReferenceFieldUpdater.newUpdater(Gate.class, Waits.class, "waits");
 
@@ -84,7 +88,7 @@ public final class Gate {
   }
 
   /** Notes the context on which the actor starts. */
-  public synchronized void onStart(Part own) {
+  synchronized void onStart(Part own) {
     context = own;
   }
 
@@ -192,7 +196,7 @@ public final class Gate {
   }
 
   /** Whether an uncaught exception only says that a planned stop has ended a wait. */
-  public boolean isEndOfWait(Throwable failure) {
+  boolean isEndOfWait(Throwable failure) {
     return stopBegun && Waits.isInterruption(failure);
   }
 
@@ -282,6 +286,40 @@ public final class Gate {
     return context == null ? Future.succeededFuture() : CloseHooks.closed(context.context());
   }
 
+  /**
+   * Applies the stop deadline: Vert.x waits no longer for start() or stop(), and closes the rest.
+   *
+   * @return as {@link Lifecycle#onDeadline}
+   */
+  public boolean abandon() {
+    boolean mayBeStuck = lifecycle.onDeadline();
+    closeServers();
+    stopWaiting();
+    if (lifecycle.isReleased()) {
+      forgetContexts();
+    }
+    return mayBeStuck;
+  }
+
+  /**
+   * Releases an undeployed instance, so that its successor may start. While it is {@code busy},
+   * that is checked again on {@code clock}.
+   */
+  public Future<Void> release(Context clock, BooleanSupplier busy) {
+    return Future.future(released -> release(clock, busy, FIRST_CHECK, released));
+  }
+
+  private void release(Context clock, BooleanSupplier busy, Duration delay, Promise<Void> done) {
+    boolean waits = busy.getAsBoolean();
+    lifecycle.onUndeployed(waits);
+    if (waits) {
+      Contexts.after(clock, delay, () -> release(clock, busy, LATER_CHECKS, done));
+    } else {
+      forgetContexts();
+      done.complete();
+    }
+  }
+
   /** Whether an event loop or a worker is running a task of the actor or one of its children. */
   public boolean hasThreadInItsCode() {
     if (!Capability.THREADS.isAvailable()) {
@@ -299,11 +337,10 @@ public final class Gate {
   }
 
   /**
-   * Notes that the successor may start, and drops the contexts, so that the verticles can be
-   * garbage-collected while other ranks of their spawn keep running.
+   * Drops the contexts, so that the verticles can be garbage-collected while other ranks of their
+   * spawn keep running.
    */
-  public synchronized void forgetContexts() {
-    lifecycle.onUndeployed(false);
+  private synchronized void forgetContexts() {
     context = null;
     finisher = null;
     stoppingParts = () -> false;

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  *         any state --> abandoned at its deadline -----------------+
  * </pre>
  *
- * <p>A failed instance takes no further work, because its {@link Gate} is closed. It is released
- * when its successor may start. As in Vert.x, only a verticle that has started gets a call of
- * stop().
+ * <p>A failed instance takes no further work, because its {@link Gate} is closed. It is released by
+ * its gate when its successor may start. As in Vert.x, only a verticle that has started gets a call
+ * of stop().
  *
  * <p>An instance detects the exceptions on its context. It does not detect failed futures without a
  * handler, exceptions on threads that the verticle started, nor any exception after the verticle
@@ -105,6 +105,7 @@ public abstract class Instance implements Deployable, Caller {
       return Future.failedFuture("it was stopped before its start");
     }
     gate.onStart(own);
+    own.prepareThread();
     context().exceptionHandler(this::onException);
     Future<?> started = runStart(this::callStart);
     started.onComplete(result -> own.onStarted(), failure -> verticle = null);

@@ -162,7 +162,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
   // Starting
 
   /** Covers the thread and the event loop of this context. */
-  public void prepareThread() {
+  void prepareThread() {
     if (context.isEventLoopContext() && !Contexts.eventLoopOf(context).inEventLoop()) {
       context.runOnContext(turn -> prepareThread());
       return;
@@ -316,6 +316,7 @@ public final class OwnedContext implements Gate.Part, DirectDeployment.Owner, Lo
       own.context = started;
       HookMaps.observe(started, own);
       ChildVerticle.attach(own, context);
+      own.prepareThread();
       actor.onChildStart(own);
     }
     DeployedInstance.of(context).ifPresent(instance -> instance.addChild(id));

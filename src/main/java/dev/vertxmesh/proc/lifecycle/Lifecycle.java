@@ -208,11 +208,11 @@ public final class Lifecycle<M extends InboxMessage> {
   }
 
   /**
-   * Records that Vert.x has undeployed the instance. This releases its rank, unless it is a
-   * singleton and a thread is still running its code.
+   * Records that Vert.x has undeployed the instance. This releases it, unless it is still {@code
+   * busy} with something that its successor must wait for, as the thread of a singleton may be.
    */
-  public synchronized void onUndeployed(boolean threadInItsCode) {
-    advance(singleton && threadInItsCode ? Phase.TERMINATED : Phase.RELEASED);
+  public synchronized void onUndeployed(boolean busy) {
+    advance(busy ? Phase.TERMINATED : Phase.RELEASED);
   }
 
   /**
