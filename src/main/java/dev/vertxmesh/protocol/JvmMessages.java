@@ -65,8 +65,9 @@ public final class JvmMessages {
       return entities.map(byName -> byName.get(mesh)).orElse(EntityCounts.NONE);
     }
 
+    /** A JVM of 0.11 does not count them, but has no more of them than failures. */
     public long failingIdsOf(String mesh) {
-      return failingIds.map(byName -> byName.get(mesh)).orElse(0L);
+      return failingIds.map(byName -> byName.get(mesh)).orElse(entitiesOf(mesh).failures());
     }
   }
 
