@@ -7,6 +7,8 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.jackson.JacksonCodec;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /**
  * The arguments or the result of a typed call, as JSON in UTF-8. It is immutable, so it needs no
@@ -24,6 +26,9 @@ public final class JsonText {
                   .maxNameLength(Integer.MAX_VALUE)
                   .build())
           .build();
+
+  /** An escaped backslash, or an escaped surrogate with its digits as the group. */
+  private static final Pattern ESCAPE = Pattern.compile("(?i)\\\\(?:\\\\|u(d[89a-f][0-9a-f]{2}))");
 
   private final byte[] bytes;
 
@@ -54,8 +59,40 @@ public final class JsonText {
     return new JsonText(array);
   }
 
+  /** In a name, Jackson refuses the escape that it has written for half of a surrogate pair. */
   public JsonParser parser() throws IOException {
-    return PARSERS.createParser(bytes);
+    return hasHalfPair()
+        ? PARSERS.createParser(ESCAPE.matcher(toString()).replaceAll(JsonText::unescaped))
+        : PARSERS.createParser(bytes);
+  }
+
+  private static String unescaped(MatchResult escape) {
+    return escape.group(1) == null
+        ? "$0"
+        : Character.toString(Integer.parseInt(escape.group(1), 16));
+  }
+
+  private boolean hasHalfPair() {
+    for (int at = 0; at < bytes.length; at++) {
+      if (bytes[at] == '\\') {
+        char first = escapedAt(at);
+        if (Character.isSurrogate(first) && !Character.isSurrogatePair(first, escapedAt(at + 6))) {
+          return true;
+        }
+        at += Character.isSurrogate(first) ? 11 : 1;
+      }
+    }
+    return false;
+  }
+
+  /** The character of the escape with four digits at an index; otherwise no surrogate. */
+  private char escapedAt(int at) {
+    boolean isEscape = at + 6 <= bytes.length && bytes[at] == '\\' && bytes[at + 1] == 'u';
+    int code = 0;
+    for (int digit = at + 2; isEscape && digit < at + 6; digit++) {
+      code = code << 4 | Character.digit(bytes[digit], 16);
+    }
+    return (char) code;
   }
 
   /**

@@ -15,7 +15,7 @@ import java.util.Optional;
  * A binary form of plain JSON objects, because a JSON parser and generator for each small body cost
  * as much as the rest of an ask. Unpacking gives the same values as parsing the text would.
  */
-final class PackedJson {
+public final class PackedJson {
 
   private static final int MAX_DEPTH = 32;
 
@@ -47,7 +47,7 @@ final class PackedJson {
   }
 
   /** What packing and unpacking would give; empty if that needs Jackson. */
-  static Optional<JsonObject> copy(JsonObject object) {
+  public static Optional<JsonObject> copy(JsonObject object) {
     Map<String, Object> copy = new LinkedHashMap<>();
     return copyInto(copy, object.getMap(), 0)
         ? Optional.of(new JsonObject(copy))

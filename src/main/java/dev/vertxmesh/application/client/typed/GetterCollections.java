@@ -72,7 +72,12 @@ final class GetterCollections extends BeanDeserializerModifier {
     Set<?> present = new HashSet<>(target);
     return target.size() == sent.size()
         && sent.stream()
-            .filter(one -> peer == Peer.JSON || JsonTokens.isPlain(one, 0))
+            .filter(one -> peer == Peer.JSON || isPlain(one))
             .allMatch(present::contains);
+  }
+
+  private static boolean isPlain(Object value) {
+    return value == null
+        || (value instanceof Comparable<?> && ValueClasses.isOfJdk(value.getClass()));
   }
 }

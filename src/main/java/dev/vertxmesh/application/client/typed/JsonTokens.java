@@ -10,12 +10,9 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.math.BigDecimal;
-import java.util.Base64;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Converts between the tokens of Jackson and the values of Vert.x's JSON. */
 final class JsonTokens {
@@ -98,25 +95,5 @@ final class JsonTokens {
       }
       super.writeNumber(number);
     }
-  }
-
-  /** Whether a value consists only of the JDK's own values, within so many levels. */
-  static boolean isPlain(Object value, int levels) {
-    Object content =
-        value instanceof Map<?, ?> map
-            ? map.values()
-            : value instanceof Optional<?> one ? one.stream().toList() : value;
-    return content instanceof Collection<?> items
-        ? levels > 0 && items.stream().allMatch(item -> isPlain(item, levels - 1))
-        : value == null
-            || (value instanceof Comparable<?> && ValueClasses.isOfJdk(value.getClass()));
-  }
-
-  static String toBase64(byte[] bytes) {
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-  }
-
-  static byte[] fromBase64(String text) {
-    return Base64.getUrlDecoder().decode(text);
   }
 }

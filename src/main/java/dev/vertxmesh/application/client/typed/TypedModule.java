@@ -45,6 +45,7 @@ import java.time.YearMonth;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
@@ -92,8 +93,8 @@ final class TypedModule extends SimpleModule {
     addEmbedded(
         Buffer.class,
         String.class,
-        bytes -> JsonTokens.toBase64(bytes.getBytes()),
-        text -> Buffer.buffer(JsonTokens.fromBase64(text)));
+        bytes -> Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.getBytes()),
+        text -> Buffer.buffer(Base64.getUrlDecoder().decode(text)));
     addAbstractTypeMapping(Set.class, LinkedHashSet.class);
     if (peer == Peer.PROXY) {
       addSerializer(Timestamp.class, new Timestamps.Writer());

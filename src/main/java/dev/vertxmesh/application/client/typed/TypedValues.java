@@ -24,6 +24,7 @@ import com.fasterxml.jackson.databind.util.TokenBuffer;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.vertxmesh.platform.ApplicationTypes;
 import dev.vertxmesh.protocol.JsonText;
+import dev.vertxmesh.protocol.PackedJson;
 import io.vertx.core.json.EncodeException;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -176,8 +177,11 @@ final class TypedValues {
           && (boxed == Object.class || boxed == value.getClass());
     }
 
-    /** The JSON of a value that is plain or a flat record; otherwise null. */
+    /** The JSON of a plain value, a flat record or a plain {@code JsonObject}; otherwise null. */
     Object withoutText(Object value) {
+      if (boxed == JsonObject.class && value instanceof JsonObject object) {
+        return PackedJson.copy(object).orElse(null);
+      }
       return flat != null && value != null ? flat.write(value) : isPlain(value) ? value : null;
     }
 
@@ -189,13 +193,14 @@ final class TypedValues {
     }
 
     Object encodeResult(Object value, Peer peer) {
-      // The codec of a string would replace half of a surrogate pair.
-      if (value == null
-          || isNothing
-          || (isPlain(value) && !(value instanceof String text && hasSurrogate(text)))) {
-        return isNothing ? null : value;
+      if (value == null || isNothing) {
+        return null;
+      } else if (peer == Peer.JSON) {
+        return isPlain(value) ? value : show(value);
       }
-      return peer == Peer.JSON ? show(value) : flat != null ? flat.write(value) : encode(value);
+      // The codec of a string would replace half of a surrogate pair.
+      Object json = value instanceof String text && hasSurrogate(text) ? null : withoutText(value);
+      return json != null ? json : encode(value);
     }
 
     /** What a proxy sends and gets. */
@@ -249,7 +254,7 @@ final class TypedValues {
 
     /** Reads a {@link JsonText} or a tree. */
     Object decode(Object json, Peer peer) {
-      if (isNothing || isPlain(json)) {
+      if (isNothing || isPlain(json) || (boxed == JsonObject.class && json instanceof JsonObject)) {
         return isNothing ? nothing : json;
       }
       Object record =

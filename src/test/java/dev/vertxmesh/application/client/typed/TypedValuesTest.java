@@ -185,7 +185,22 @@ class TypedValuesTest extends ValuesTestBase {
 
     assertArrives("text", half);
     assertArrives("texts", Map.of("𝄞", half));
-    assertThatIllegalArgumentException().isThrownBy(() -> copy("texts", Map.of(half, "")));
+    assertArrives("texts", Map.of(half, "", "𝄞" + "𝄞".substring(1), "\\" + "uD834\\" + half));
+    assertArrives("json", JsonObject.of(half, half));
+  }
+
+  @Test
+  void plainJsonObjectIsCopiedWithoutText() {
+    String text = "x".repeat(1_000);
+    JsonObject sent = JsonObject.of("text", text, "count", 3L);
+
+    Object reply = operation("json").encodeResult(sent, Peer.PROXY);
+    JsonObject got = (JsonObject) travel.argument(operation("json"), Route.LOCAL, sent);
+    sent.clear();
+
+    assertThat(got.getValue("text")).isSameAs(text);
+    assertThat(got.getValue("count")).isEqualTo(3);
+    assertThat(operation("json").decodeResult(reply)).isEqualTo(got);
   }
 
   @Test
