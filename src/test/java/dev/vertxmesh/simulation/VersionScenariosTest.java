@@ -239,8 +239,12 @@ class VersionScenariosTest extends Scenario {
 
     assertThat(keysOn(canary)).isBetween(KEYS / 4L, 2L * KEYS / 5);
     assertThat(check.servedBy(canary, FEEDS)).isLessThanOrEqualTo(2 * 12 / 5);
-    assertThat(IntStream.range(0, 24).filter(index -> check.servedBy(canary, "name" + index) > 0))
-        .hasSizeBetween(5, 2 * 24 / 5 + 4);
+    long singletons =
+        IntStream.range(0, 24).mapToLong(index -> check.servedBy(canary, "name" + index)).sum();
+    assertThat(singletons).isGreaterThanOrEqualTo(5);
+    // Each of these 37 ranks may come until it has twice its share of the others, and two more.
+    assertThat(singletons + check.servedBy(canary, BILLING) + check.servedBy(canary, FEEDS))
+        .isLessThanOrEqualTo(2 * 36 / 5 + 2 + 1);
   }
 
   @Test
