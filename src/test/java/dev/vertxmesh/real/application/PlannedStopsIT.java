@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import ledger.Tallies;
@@ -91,6 +92,7 @@ class PlannedStopsIT {
   }
 
   @Tag("full")
+  @Tag("timed")
   @ParameterizedTest
   @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
   void manyEntitiesAreEvictedAndRebalanced(ThreadingModel threading) throws IOException {
@@ -105,9 +107,20 @@ class PlannedStopsIT {
 
     assertThat(saved("late")).isGreaterThan(MANY / 3);
     execute(second, "check late " + MANY);
-    execute(first, "unload");
     assertThat(failures()).isEmpty();
+    assertThat(first.output()).doesNotContain("abandoned");
     assertNoStopIsLateOrRepeated();
+
+    // The saves of one JVM take its pool about as long as a shutdown lasts.
+    execute(second, "load 0");
+    terminate(first);
+    terminate(second);
+
+    assertThat(failures()).isEmpty();
+    String complete = "SELECT count(DISTINCT id) FROM saves WHERE id LIKE 'late-%' AND count = 2";
+    assertThat(Long.parseLong(sql(complete).get(0)) + abandoned(first) + abandoned(second))
+        .as("saved, or counted as abandoned")
+        .isGreaterThanOrEqualTo(MANY);
   }
 
   /** An eighth of the shards would need 15 s at the pool. */
@@ -176,10 +189,9 @@ class PlannedStopsIT {
             .filter(line -> line.matches(".*(WARN|ERROR).*"))
             .toList();
     assertThat(problems).hasSize(1);
-    Matcher count = Pattern.compile("(\\d+) entities").matcher(problems.get(0));
-    assertThat(count.find()).as(problems.get(0)).isTrue();
-    // The pool works on until Vert.x closes it.
-    assertThat(saved + Long.parseLong(count.group(1))).isBetween(10_000L, 11_000L);
+    // The pool works on until Vert.x closes it, but of the workers only one for each thread.
+    assertThat(saved + abandoned(jvm))
+        .isBetween(10_000L, threading == ThreadingModel.WORKER ? 10_020L : 11_000L);
   }
 
   private Fleet use(ThreadingModel threading) throws IOException {
@@ -218,6 +230,13 @@ class PlannedStopsIT {
         .flatMap(node -> node.output().lines())
         .filter(line -> line.startsWith(Tallies.FAILED))
         .toList();
+  }
+
+  private static long abandoned(Node node) {
+    List<MatchResult> lines =
+        Pattern.compile("(\\d+) entities are abandoned").matcher(node.output()).results().toList();
+    assertThat(lines).hasSizeLessThanOrEqualTo(1);
+    return lines.stream().mapToLong(line -> Long.parseLong(line.group(1))).sum();
   }
 
   private long saved(String prefix) {
