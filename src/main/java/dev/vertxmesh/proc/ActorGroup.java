@@ -227,6 +227,13 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return spawns.active().allMatch(SpawnedActors::isAllTerminated);
   }
 
+  Ranks busyWithPlainRequests() {
+    return spawns
+        .active()
+        .map(spawn -> spawn.endpoints().busyRanks().intersect(spawn.current()))
+        .reduce(Ranks.none(), Ranks::union);
+  }
+
   Traffic traffic(DescribeProc question) {
     Map<SpawnEndpoints, Ranks> serving = new LinkedHashMap<>();
     spawns.current(ranks()).forEach(spawn -> serving.put(spawn.endpoints(), spawn.current()));

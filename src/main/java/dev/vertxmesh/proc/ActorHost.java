@@ -432,6 +432,14 @@ final class ActorHost implements ActorGroup.Listener {
     SpawnPermission.require(verticle, agent.settings().get(MeshSettings.SPAWN_ALLOW), exposed);
   }
 
+  /** The ranks of each mesh whose oldest open ask or request is the same as at the last call. */
+  Map<String, Ranks> busyRanks() {
+    Map<String, Ranks> busy = new HashMap<>(router().busyRanks());
+    groups.forEach((mesh, group) -> busy.merge(mesh, group.busyWithPlainRequests(), Ranks::union));
+    busy.values().removeIf(Ranks::isEmpty);
+    return busy;
+  }
+
   // Controllers
 
   private void requireEpoch(String mesh, long epoch) {

@@ -15,7 +15,6 @@ import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Forwarding;
-import dev.vertxmesh.proc.delivery.ActorRouter;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.intercept.Caller;
@@ -497,9 +496,9 @@ public final class ProcAgent extends AgentVerticle {
         });
   }
 
-  /** See {@link ActorRouter#busyRanks}. From any thread. This is not a part of the API. */
+  /** See {@link ActorHost#busyRanks}. From any thread. This is not a part of the API. */
   public Future<Map<String, Ranks>> busyRanks() {
-    return Contexts.on(context, () -> Future.succeededFuture(actors.router().busyRanks()));
+    return Contexts.on(context, () -> Future.succeededFuture(actors.busyRanks()));
   }
 
   /**

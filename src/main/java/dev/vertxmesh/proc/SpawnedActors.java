@@ -566,7 +566,7 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
     answering = answering.union(moved.intersect(withOpenAsks));
     endpoints.stopProbes(moved);
     if (stop.forAnswers().toMillis() > 0) {
-      drain.begin(moved, stop.forAnswers());
+      drain.begin(moved, stop.forConnections());
     }
     if (stop.kind() == Stop.Kind.PACED) {
       paced = paced.union(moved);
@@ -588,11 +588,15 @@ final class SpawnedActors implements SupervisedActor.Supervisor {
   }
 
   /**
-   * Ends the drains of a paced stop. It waits for the asks that had arrived by {@code limit}, but
+   * Ends the drains of a paced stop. It waits for the calls that had arrived by {@code limit}, but
    * not for later ones, because a chain of calls may have no end.
    */
   private void limitDrain(Ranks ranks, long limit) {
-    Ranks working = listener.withAsksFrom(this, ranks, limit).union(withStoppingParts(ranks));
+    Ranks working =
+        listener
+            .withAsksFrom(this, ranks, limit)
+            .union(drain.withRequestsFrom(ranks, limit))
+            .union(withStoppingParts(ranks));
     stopWaiting(ranks.minus(working));
     if (!working.isEmpty()) {
       after(DRAIN_CHECKS, () -> limitDrain(live(working), limit));

@@ -2,6 +2,7 @@ package dev.vertxmesh.proc;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import dev.vertxmesh.proc.intercept.Endpoints;
 import dev.vertxmesh.runtime.Deadlines;
 import java.time.Duration;
 import java.util.Collections;
@@ -21,7 +22,7 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers, Duration forMov
   enum Kind {
     FIXED,
     /**
-     * Open asks get their own timeouts, and the deadline is for a stop() that is stuck: it counts
+     * Open calls get their own timeouts, and the deadline is for a stop() that is stuck: it counts
      * from the call of stop(), and from each other stop that completes, as in the queue of a pool.
      */
     PACED,
@@ -61,6 +62,11 @@ record Stop(Cause cause, Duration deadline, Duration forAnswers, Duration forMov
         requests,
         forMoves,
         kind);
+  }
+
+  /** When the servers close all connections, unless the drain has ended before. */
+  Duration forConnections() {
+    return kind == Kind.PACED ? forAnswers.plus(Endpoints.REQUEST_TIMEOUT) : forAnswers;
   }
 
   static Cause requested(String reason) {

@@ -23,6 +23,10 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +36,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -40,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Open calls and stops that make progress outlast the stop timeout; a stop that hangs does not. */
 @Tag("slow")
@@ -56,6 +62,8 @@ class PacedStopsTest {
   private final Set<String> saved = ConcurrentHashMap.newKeySet();
   private final Set<String> called = ConcurrentHashMap.newKeySet();
   private final Promise<Void> mayAnswer = Promise.promise();
+
+  private volatile int port;
 
   /** Stands in for a pool with one connection. */
   private final ExecutorService connection = Executors.newSingleThreadExecutor();
@@ -105,6 +113,42 @@ class PacedStopsTest {
             });
       }
       return done.future();
+    }
+  }
+
+  /** Answers plain and HTTP requests late, and never ends the response to /stream. */
+  private final class Plain extends VerticleBase {
+    private String rank;
+
+    @Override
+    public Future<?> start() {
+      rank = String.valueOf(MeshContext.of(context).rank());
+      vertx
+          .eventBus()
+          .consumer("plain-" + rank, request -> answerLater().onSuccess(request::reply));
+      return vertx
+          .createHttpServer()
+          .requestHandler(
+              request -> {
+                if (request.path().equals("/stream")) {
+                  request.response().setChunked(true).write("first");
+                } else {
+                  answerLater().onSuccess(due -> request.response().end());
+                }
+              })
+          .listen(0, "localhost")
+          .onSuccess(server -> port = server.actualPort());
+    }
+
+    private Future<Void> answerLater() {
+      called.add(rank);
+      return mayAnswer.future();
+    }
+
+    @Override
+    public Future<?> stop() {
+      saved.add(rank);
+      return Future.succeededFuture();
     }
   }
 
@@ -176,6 +220,34 @@ class PacedStopsTest {
     assertThat(saved).contains("slow").hasSize(neighbours.size() + 1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void plainRequestIsAnsweredAndAnEndlessResponseHoldsNothingUp(boolean overHttp) {
+    Mesh mesh = alone();
+    mesh.singleton(NAME, Plain::new).await().running().await();
+    HttpClient client = nodes.get(0).createHttpClient();
+    Function<String, Future<HttpClientResponse>> get =
+        path ->
+            client
+                .request(HttpMethod.GET, port, "localhost", path)
+                .compose(HttpClientRequest::send);
+    get.apply("/stream").await();
+    Future<?> call = overHttp ? get.apply("/") : nodes.get(0).eventBus().request("plain-0", "");
+    await().until(() -> called.contains("0"));
+
+    try (LogLines log = LogLines.ofLogger("dev.vertxmesh.proc.ActorLogger")) {
+      Future<Void> withdrawn = mesh.withdraw(NAME);
+      outlastTheStopTimeout();
+      assertThat(saved).isEmpty();
+      mayAnswer.complete();
+
+      Future.all(call, withdrawn).await();
+      assertThat(saved).containsExactly("0");
+      assertThat(log.lines()).noneMatch(line -> line.contains("did not stop"));
+    }
+    client.close().await();
+  }
+
   @Test
   void endOfAShutdownCountsItsEntitiesInOneLine() {
     options.stopTimeout(Duration.ofSeconds(10)).set("mesh.cleanup-timeout", "1s");
@@ -228,6 +300,26 @@ class PacedStopsTest {
 
     Future.all(call, held, left).await();
     assertThat(saved).containsExactly("one");
+  }
+
+  /** A rebalancing would take the first ranks. It must be over before their requests time out. */
+  @Tag("timed")
+  @Test
+  void rebalancingPassesOverRanksWithLongPlainRequests() {
+    nodes.addAll(OwnVertx.cluster(2));
+    Mesh.create(nodes.get(0), options).spread(NAME, 4, Plain::new).await().running().await();
+    List<Future<?>> calls =
+        List.of(
+            nodes.get(1).eventBus().request("plain-0", ""),
+            nodes.get(1).eventBus().request("plain-1", ""));
+    await().until(() -> called.size() == 2);
+
+    Mesh.create(nodes.get(1), options).spread(NAME, 4, Plain::new).await();
+
+    await().atMost(Duration.ofSeconds(25)).until(() -> saved.size() == 2);
+    assertThat(saved).containsExactlyInAnyOrder("2", "3");
+    mayAnswer.complete();
+    Future.all(calls).await();
   }
 
   /** The first shard is the first that a rebalancing would take. */

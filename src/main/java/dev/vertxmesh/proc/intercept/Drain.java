@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -228,6 +229,15 @@ public final class Drain {
     return ranks.build();
   }
 
+  /** Those of {@code ranks} with a plain or HTTP request that had arrived by {@code nanos}. */
+  public Ranks withRequestsFrom(Ranks ranks, long nanos) {
+    return Ranks.of(
+        ranks.stream()
+            .filter(actors::containsKey)
+            .filter(rank -> actors.get(rank).endpoints.hasRequestFrom(nanos))
+            .toArray());
+  }
+
   /** How many requests the given ranks have not finished. */
   public int inFlight(Ranks ranks) {
     return actors.entrySet().stream()
@@ -236,9 +246,14 @@ public final class Drain {
         .sum();
   }
 
+  /** Ends the drains of {@code ranks}, and closes the HTTP connections that they have left. */
   public void cancel(Ranks ranks) {
     if (!actors.isEmpty()) {
-      ranks.stream().forEach(actors::remove);
+      ranks.stream()
+          .mapToObj(actors::remove)
+          .filter(Objects::nonNull)
+          .flatMap(actor -> actor.endpoints.closingServers().stream())
+          .forEach(TrackedServer::closeConnections);
       if (actors.isEmpty()) {
         vertx.cancelTimer(timer);
       }

@@ -5,9 +5,13 @@ import dev.vertxmesh.protocol.ActorAddress;
 import dev.vertxmesh.service.serving.Call;
 import dev.vertxmesh.service.serving.Recorder;
 import io.vertx.core.Future;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageConsumer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,12 +21,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The consumers and servers of one actor and its child verticles, and the requests that they
  * handle. Only an actor that has any gets an instance. Thread-safe.
  */
 public final class Endpoints {
+
+  /** A plain request does not carry its timeout, so it counts as having the default of Vert.x. */
+  public static final Duration REQUEST_TIMEOUT = Duration.ofMillis(DeliveryOptions.DEFAULT_TIMEOUT);
 
   private static final int MIN_PRUNE_SIZE = 16;
 
@@ -38,6 +46,11 @@ public final class Endpoints {
   private final AtomicInteger connections = new AtomicInteger();
   private final AtomicBoolean remoteActivity = new AtomicBoolean();
   private final List<Supplier<Future<?>>> held = new ArrayList<>();
+
+  /** The open messages that a move waits for, oldest first. */
+  private final Set<Call> requests = new LinkedHashSet<>();
+
+  private Call checked;
   private boolean holding;
   private int pruneAt = MIN_PRUNE_SIZE;
   private volatile boolean started;
@@ -222,6 +235,43 @@ public final class Endpoints {
     openMessages.incrementAndGet();
     // The address of an inbox names its incarnation, and would differ between two versions.
     return recorder.message(ActorAddress.isInbox(address) ? "(inbox)" : address);
+  }
+
+  /** Has a move wait for a message, until {@link #onAnswered} or its timeout. */
+  synchronized void onRequest(Call request) {
+    Iterator<Call> oldest = requests.iterator();
+    while (oldest.hasNext() && hasTimedOut(oldest.next())) {
+      oldest.remove();
+    }
+    requests.add(request);
+  }
+
+  synchronized void onAnswered(Call request) {
+    if (!requests.isEmpty()) {
+      requests.remove(request);
+    }
+  }
+
+  private static boolean hasTimedOut(Call request) {
+    return System.nanoTime() - request.arrival() >= REQUEST_TIMEOUT.toNanos();
+  }
+
+  private synchronized Optional<Call> oldestRequest() {
+    return Stream.concat(requests.stream(), servers.stream().flatMap(TrackedServer::openRequests))
+        .filter(request -> !hasTimedOut(request))
+        .min((one, other) -> Long.signum(one.arrival() - other.arrival()));
+  }
+
+  /** Whether a plain or HTTP request is open that had arrived by that {@link System#nanoTime}. */
+  boolean hasRequestFrom(long nanos) {
+    return oldestRequest().filter(request -> request.arrival() - nanos <= 0).isPresent();
+  }
+
+  /** Whether its oldest open request is the same as at the previous call. */
+  synchronized boolean keepsItsOldestRequest() {
+    Call before = checked;
+    checked = oldestRequest().orElse(null);
+    return checked != null && checked == before;
   }
 
   void onMessageDone(boolean remote) {

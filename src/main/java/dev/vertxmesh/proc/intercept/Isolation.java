@@ -74,6 +74,6 @@ public final class Isolation {
 
   private static boolean hasOpenRequests(Endpoints endpoints) {
     return endpoints.hasOpenMessages()
-        || endpoints.servers().stream().anyMatch(TrackedServer::hasOpenRequests);
+        || endpoints.servers().stream().flatMap(TrackedServer::openRequests).findAny().isPresent();
   }
 }

@@ -18,6 +18,7 @@ import io.vertx.core.http.HttpServerResponse;
 import io.vertx.core.http.HttpVersion;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Stream;
 
 /**
  * The open requests of one HTTP connection. The handlers of a response belong to the application,
@@ -139,8 +140,12 @@ final class Responses extends ChannelDuplexHandler {
     checkLater();
   }
 
-  boolean hasOpenRequests() {
-    return !open.isEmpty();
+  Stream<Call> openRequests() {
+    return open.stream().map(Open::call);
+  }
+
+  void closeConnection() {
+    var unused = channel.close();
   }
 
   KeptAlive keptAlive() {

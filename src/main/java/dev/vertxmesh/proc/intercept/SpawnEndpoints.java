@@ -121,6 +121,15 @@ public final class SpawnEndpoints {
             .collect(Collectors.toMap(rank -> rank, endpoints::get));
   }
 
+  /** The ranks whose oldest plain or HTTP request is the same as at the previous call. */
+  public Ranks busyRanks() {
+    return Ranks.of(
+        endpoints.entrySet().stream()
+            .filter(actor -> actor.getValue().keepsItsOldestRequest())
+            .mapToInt(Map.Entry::getKey)
+            .toArray());
+  }
+
   /** The receiver of the actor that owns {@code context}. Thread-safe. */
   public static Optional<Receiver> receiverOf(Context context) {
     return Caller.of(context).map(actor -> actor.endpoints().receiver());

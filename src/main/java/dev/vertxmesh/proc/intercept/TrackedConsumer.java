@@ -49,7 +49,7 @@ final class TrackedConsumer {
   private final boolean isolates;
 
   /** The start of a verticle that stays in this JVM must not depend on the cluster. */
-  private final boolean delaysStart;
+  private final boolean mayMove;
 
   private volatile boolean pointToPoint;
 
@@ -60,7 +60,7 @@ final class TrackedConsumer {
     this.creator = OwnedContext.of(context).orElse(null);
     this.actor = Caller.of(context);
     this.isolates = actor.filter(Caller::isolates).isPresent();
-    this.delaysStart = actor.filter(Caller::staysInThisJvm).isEmpty();
+    this.mayMove = actor.filter(Caller::staysInThisJvm).isEmpty();
     // The router already waits for the asks in an inbox; only a health gate needs them counted.
     this.endpoints =
         actor
@@ -207,7 +207,7 @@ final class TrackedConsumer {
   private void addToEndpoints() {
     endpoints.ifPresent(
         owner -> {
-          if (delaysStart) {
+          if (mayMove) {
             owner.awaitAtStart(consumer.completion());
           }
           if (isPlain(consumer)) {
@@ -231,6 +231,9 @@ final class TrackedConsumer {
     }
     Call call = owner.onMessage(consumer.address());
     if (LocalMessage.expectsReply(message)) {
+      if (mayMove) {
+        owner.onRequest(call);
+      }
       return process(processor, message, envelope, new InFlight(owner, remote, call), call::threw);
     }
     Future<?> processed = process(processor, message, envelope, null, call::threw);
@@ -336,6 +339,7 @@ final class TrackedConsumer {
 
     private void onDone() {
       if (request != null && answered.compareAndSet(false, true)) {
+        request.owner().onAnswered(request.call());
         request.owner().onMessageDone(request.remote());
       }
     }

@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 
 /** An actor's HTTP or TCP server: records its requests and shuts it down gracefully. */
 final class TrackedServer {
@@ -223,8 +224,14 @@ final class TrackedServer {
     return !Servers.isClosed(server);
   }
 
-  boolean hasOpenRequests() {
-    return connections.stream().anyMatch(Responses::hasOpenRequests);
+  /** The requests whose responses have not begun. */
+  Stream<Call> openRequests() {
+    return connections.stream().flatMap(Responses::openRequests);
+  }
+
+  /** Ends a shutdown before its timeout. */
+  void closeConnections() {
+    connections.forEach(Responses::closeConnection);
   }
 
   boolean isDraining() {

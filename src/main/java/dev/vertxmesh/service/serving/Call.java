@@ -147,6 +147,11 @@ public final class Call {
     end(Outcome.DROPPED, 0);
   }
 
+  /** When it arrived, by the clock of its recorder. */
+  public long arrival() {
+    return start;
+  }
+
   public boolean isOpen() {
     return list.contains(this);
   }
