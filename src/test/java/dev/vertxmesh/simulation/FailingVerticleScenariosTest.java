@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Cause.DetectedBy;
+import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -110,6 +111,23 @@ class FailingVerticleScenariosTest extends Scenario {
           .singleElement()
           .matches(next -> next != old && next.owner == home);
     }
+  }
+
+  /** The simulated time does not depend on the machine, and passes with every pause. */
+  @Test
+  void restartsOfABurstOfBadInputFitIntoTheDefaultTimeoutOfAGoodCall() {
+    start(1);
+    long end = world.timeline.now() + DeliveryOptions.DEFAULT_TIMEOUT;
+    int restarts = 0;
+
+    while (restarts < 500 && world.timeline.now() < end) {
+      OfferedActor old = singleton();
+      fail(old, OWN_FAULT.byInput(true));
+      world.await("a restart", () -> !old.isServing() && !check.serving(BILLING).isEmpty());
+      restarts++;
+    }
+
+    assertThat(restarts).isEqualTo(500);
   }
 
   @ParameterizedTest
