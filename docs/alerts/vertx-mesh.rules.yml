@@ -75,6 +75,31 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the calls of {{ $labels.method }} in {{ $labels.mesh }} fail"
           action: "The log of the serving JVM has the exceptions. If one is no bug, declare it on the method."
+      # All JVMs of a store count the same calls, so these take the maximum.
+      - alert: MeshStoredCallsFailing
+        expr: max by (cluster, mesh) (vertx_mesh_stored_calls_failing) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} stored calls to {{ $labels.mesh }} keep failing"
+          action: "The application's page has their ids and causes. Fix the receiver, or discard them there."
+      - alert: MeshStoredCallsOverdue
+        expr: max by (cluster, mesh) (vertx_mesh_stored_calls_overdue_seconds) > 300
+        labels:
+          severity: warning
+        annotations:
+          summary: "A stored call to {{ $labels.mesh }} has been due for {{ $value | humanizeDuration }}"
+          action: "Its receiver is slower than its senders, or runs nowhere: check the application's page."
+      # Only NaN differs from itself. The two alerts above cannot fire meanwhile.
+      - alert: MeshStoredCallsUnknown
+        expr: count by (cluster, mesh) (vertx_mesh_stored_calls_failing != vertx_mesh_stored_calls_failing) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} JVMs cannot count the stored calls to {{ $labels.mesh }}"
+          action: "Check the database and the pool. The application's log has the cause."
       # What is gone has no series any more. These two look back for six hours, and end when the mesh is there again.
       - alert: MeshHasNoRankLeft
         expr: >-

@@ -239,6 +239,30 @@ tests:
       - {expr: *firing, eval_time: 12m, exp_samples: [{labels: '{alertname="MeshRunUnsuccessful", mesh="purge"}', value: 1}]}
       - {expr: *firing, eval_time: 30m, exp_samples: []}
 
+  - name: Calls to a name that no JVM has wait until they are discarded. A call to another name fails once.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_stored_calls_failing{mesh="purses", instance="1"}', values: 3x9 stale}
+      - {series: 'vertx_mesh_stored_calls_failing{mesh="purses", instance="2"}', values: 3x9 stale}
+      - {series: 'vertx_mesh_stored_calls_overdue_seconds{mesh="purses", instance="1"}', values: 0+60x9 stale}
+      - {series: 'vertx_mesh_stored_calls_failing{mesh="wallets", instance="1"}', values: 0 1 0x12}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 4m, exp_samples: []}
+      - {expr: 'ALERTS{alertname="MeshStoredCallsFailing"}', eval_time: 7m, exp_samples: [{labels: 'ALERTS{alertname="MeshStoredCallsFailing", alertstate="firing", severity="warning", mesh="purses"}', value: 1}]}
+      - {expr: 'ALERTS{alertname="MeshStoredCallsOverdue"}', eval_time: 7m, exp_samples: [{labels: 'ALERTS{alertname="MeshStoredCallsOverdue", alertstate="firing", severity="warning", mesh="purses"}', value: 1}]}
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+
+  - name: One JVM does not reach the store for ten minutes. The other one counts a failing call.
+    interval: 1m
+    input_series:
+      - {series: 'vertx_mesh_stored_calls_failing{mesh="wallets", instance="1"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN 0x5}
+      - {series: 'vertx_mesh_stored_calls_failing{mesh="wallets", instance="2"}', values: 1x9 0x5}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 1m, exp_samples: []}
+      - {expr: *firing, eval_time: 3m, exp_samples: [{labels: '{alertname="MeshStoredCallsUnknown", mesh="wallets"}', value: 1}]}
+      - {expr: *firing, eval_time: 7m, exp_samples: [{labels: '{alertname="MeshStoredCallsUnknown", mesh="wallets"}', value: 1}, {labels: '{alertname="MeshStoredCallsFailing", mesh="wallets"}', value: 1}]}
+      - {expr: *firing, eval_time: 12m, exp_samples: []}
+
   - name: A tenth of the calls of one method fail for a quarter of an hour. Another method only refuses.
     interval: 1m
     input_series:

@@ -4,6 +4,7 @@ import dev.vertxmesh.application.vote.Votes;
 import dev.vertxmesh.host.state.HostAgentOptions;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.proc.entity.EntityHosts;
+import dev.vertxmesh.proc.entity.StoreMonitors;
 import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.JvmMessages.Declared;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
@@ -107,7 +108,8 @@ final class JvmReporter implements Shareable {
         Optional.of(NetworkProblems.of(vertx).all()),
         version.isEmpty() ? Optional.empty() : Optional.of(version),
         Optional.of(EntityHosts.of(vertx).counts()),
-        Optional.of(EntityHosts.of(vertx).failingIds()));
+        Optional.of(EntityHosts.of(vertx).failingIds()),
+        Optional.of(StoreMonitors.of(vertx).reports()));
   }
 
   private static List<String> unreachable(NodeQuorum quorum) {

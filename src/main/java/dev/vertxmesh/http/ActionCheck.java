@@ -29,7 +29,7 @@ record ActionCheck(Cluster cluster, boolean enabled) implements Handler<RoutingC
             refusal -> JsonResponses.refuse(request, HttpProblem.of(refusal)));
   }
 
-  private Future<MeshRecord> check(RoutingContext request) {
+  private Future<?> check(RoutingContext request) {
     if (!enabled) {
       throw Kind.FORBIDDEN.because(
           "actions are off: create the router with MeshRouterOptions.actions(true)");
@@ -42,6 +42,10 @@ record ActionCheck(Cluster cluster, boolean enabled) implements Handler<RoutingC
     String user = Guard.user(request).map(User::subject).orElse("(unnamed)");
     request.put(
         WriteRoutes.AUDIT_SENDER, "user " + user + " at " + request.request().remoteAddress());
+    if (request.pathParam("call") != null) {
+      // It is looked for only in the stores of this application's JVMs.
+      return Future.succeededFuture();
+    }
     String name = Objects.requireNonNullElse(request.pathParam("job"), request.pathParam("mesh"));
     return cluster.describeOwnJvm(name).compose(own -> requireOwn(own, name));
   }

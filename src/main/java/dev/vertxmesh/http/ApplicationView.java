@@ -50,6 +50,7 @@ record ApplicationView(Cluster cluster, KnownCalls known) {
         .compose(
             jvms ->
                 calls(jvms, meshes.succeeded() ? meshes.result() : cluster.cachedMeshes(), filter)
+                    .compose(new StoreView(cluster, jvms)::addTo)
                     .map(calls -> complete(json, jvms, calls)));
   }
 

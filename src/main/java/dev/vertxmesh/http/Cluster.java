@@ -18,6 +18,7 @@ import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Contexts;
+import dev.vertxmesh.proc.entity.StoreMonitors;
 import dev.vertxmesh.protocol.Action;
 import dev.vertxmesh.protocol.ActionConsumer.Ack;
 import dev.vertxmesh.protocol.Addresses;
@@ -53,6 +54,9 @@ import dev.vertxmesh.protocol.ReplyFailures;
 import dev.vertxmesh.protocol.ServiceMessages;
 import dev.vertxmesh.protocol.ServiceMessages.DeployService;
 import dev.vertxmesh.protocol.ServiceMessages.Deployed;
+import dev.vertxmesh.protocol.StoreMessages.FailingCalls;
+import dev.vertxmesh.protocol.StoreMessages.ListFailingCalls;
+import dev.vertxmesh.protocol.StoreMessages.ResolveCall;
 import dev.vertxmesh.protocol.TrafficReport;
 import dev.vertxmesh.protocol.TrafficReport.Query;
 import dev.vertxmesh.registry.ControllerRecord;
@@ -165,6 +169,29 @@ class Cluster {
         new DescribeJvm(filter),
         JvmReport.class,
         PAGE_TIMEOUT);
+  }
+
+  /** Asks the JVM of that agent, or else this one. */
+  Future<FailingCalls> failingCalls(Optional<ProcRecord> agent, ListFailingCalls query) {
+    return agent.isEmpty()
+        ? StoreMonitors.of(vertx)
+            .failing(query)
+            .timeout(PAGE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+        : client.ask(
+            agent.get().address(),
+            Action.LIST_FAILING_CALLS,
+            query,
+            FailingCalls.class,
+            PAGE_TIMEOUT);
+  }
+
+  /** Asks the JVM of that agent, or else this one. */
+  Future<Void> resolveCall(Optional<ProcRecord> agent, ResolveCall request) {
+    return agent.isEmpty()
+        ? StoreMonitors.of(vertx).resolve(request)
+        : client
+            .ask(agent.get().address(), Action.RESOLVE_CALL, request, Ack.class, COMMAND_TIMEOUT)
+            .mapEmpty();
   }
 
   /** Says why a part has given no answer. */

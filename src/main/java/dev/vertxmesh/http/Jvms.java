@@ -25,8 +25,10 @@ import java.util.stream.Collectors;
  * The JVMs of an application at one moment, each with its own report.
  *
  * @param nodeOfProc the node of each proc agent
+ * @param agents the agent that answers for each node, except this one
  */
-record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
+record Jvms(
+    Jvm own, List<Jvm> all, Map<String, String> nodeOfProc, Map<String, ProcRecord> agents) {
 
   /**
    * One JVM.
@@ -105,7 +107,7 @@ record Jvms(Jvm own, List<Jvm> all, Map<String, String> nodeOfProc) {
     Map<String, String> nodeOfProc =
         procs.stream().collect(Collectors.toMap(ProcRecord::id, ProcRecord::node, (a, b) -> a));
     return Cluster.answers(asked.stream())
-        .map(all -> new Jvms(own.result(), ofApplication(own.result(), all), nodeOfProc));
+        .map(all -> new Jvms(own.result(), ofApplication(own.result(), all), nodeOfProc, agents));
   }
 
   private static Future<Jvm> jvm(

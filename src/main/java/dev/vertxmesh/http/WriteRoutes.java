@@ -120,6 +120,18 @@ record WriteRoutes(
         "/jobs/:job/resume",
         OK,
         jobHandler("resumption", job -> cluster.setPaused(job, false)));
+    post(router, trusted, "/stored-calls/:call/retry", OK, request -> resolve(request, false));
+    post(router, trusted, "/stored-calls/:call/discard", OK, request -> resolve(request, true));
+  }
+
+  private Future<JsonObject> resolve(RoutingContext request, boolean discard) {
+    Parameters.ofBody(request);
+    String call = request.pathParam("call");
+    request.put(AUDIT_ACTION, (discard ? "discard" : "retry") + " of stored call " + call);
+    return Future.all(cluster.hosts(), cluster.procs())
+        .compose(found -> Jvms.ask(cluster, found.resultAt(0), found.resultAt(1), ""))
+        .compose(jvms -> new StoreView(cluster, jvms).resolve(call, discard))
+        .map(JsonObject.of("call", call));
   }
 
   private static Function<RoutingContext, Future<JsonObject>> jobHandler(

@@ -97,6 +97,30 @@ record MeshMetric(
           "The page and the log have the causes.",
           Label.MESH);
 
+  static final MeshMetric ENTITY_WRITES =
+      timer(
+          "vertx.mesh.entity.writes",
+          "Time that a turn of a durable entity has waited for its write in this JVM. The outcome is"
+              + " `stored`, or else `failed`, which includes an uncertain one.",
+          "Long times mean that the database is slow or far, or that its pool is exhausted.",
+          Label.MESH,
+          Label.OUTCOME);
+
+  static final MeshMetric STORED_CALLS_OVERDUE =
+      gaugeOf(
+          Unit.SECONDS,
+          "vertx.mesh.stored.calls.overdue",
+          "Time for which the oldest due stored call or reminder of a name has been due.",
+          "If it grows, a receiver is slower than its senders, or runs nowhere.",
+          Label.MESH);
+
+  static final MeshMetric STORED_CALLS_FAILING =
+      gauge(
+          "vertx.mesh.stored.calls.failing",
+          "How many stored calls and reminders of a name have failed their latest attempt.",
+          "The page has their causes, and can retry or discard them.",
+          Label.MESH);
+
   static final MeshMetric FAILURES =
       counter(
           "vertx.mesh.failures",

@@ -6,6 +6,7 @@ import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.LogText;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.StoreMessages.Backlog;
 import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.runtime.AgentMetrics.ProcSample;
 import dev.vertxmesh.settings.UserText;
@@ -27,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -133,6 +135,38 @@ final class NodeMeters implements AgentMetrics {
     group.counter(MeshMetric.ENTITY_STARTS, counts, now -> now.get().starts());
     group.counter(MeshMetric.ENTITY_STOPS, counts, now -> now.get().stops());
     group.counter(MeshMetric.ENTITY_FAILURES, counts, now -> now.get().failures());
+    return group::removeAll;
+  }
+
+  @Override
+  public WriteMetrics writes(String name) {
+    MeterGroup group = new MeterGroup(registry, Tags.of(Label.MESH.text(), name));
+    Timer successes = group.timer(MeshMetric.ENTITY_WRITES, Label.OUTCOME.text(), "stored");
+    Timer failures = group.timer(MeshMetric.ENTITY_WRITES, Label.OUTCOME.text(), "failed");
+    return new WriteMetrics() {
+      @Override
+      public void record(boolean stored, long nanos) {
+        (stored ? successes : failures).record(nanos, TimeUnit.NANOSECONDS);
+      }
+
+      @Override
+      public void close() {
+        group.removeAll();
+      }
+    };
+  }
+
+  @Override
+  public Runnable storedCalls(String name, Supplier<Optional<Backlog>> backlog) {
+    MeterGroup group = new MeterGroup(registry, Tags.of(Label.MESH.text(), name));
+    group.gauge(
+        MeshMetric.STORED_CALLS_OVERDUE,
+        backlog,
+        now -> now.get().map(known -> known.oldestDue().toMillis() / 1e3).orElse(Double.NaN));
+    group.gauge(
+        MeshMetric.STORED_CALLS_FAILING,
+        backlog,
+        now -> now.get().map(known -> (double) known.failing()).orElse(Double.NaN));
     return group::removeAll;
   }
 

@@ -17,6 +17,7 @@ import dev.vertxmesh.platform.Deployments;
 import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
+import dev.vertxmesh.proc.entity.StoreMonitors;
 import dev.vertxmesh.proc.intercept.Caller;
 import dev.vertxmesh.proc.intercept.SupervisedVertx;
 import dev.vertxmesh.proc.intercept.Units;
@@ -57,6 +58,8 @@ import dev.vertxmesh.protocol.ProcMessages.ProcState;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.ResizeActors;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
+import dev.vertxmesh.protocol.StoreMessages.ListFailingCalls;
+import dev.vertxmesh.protocol.StoreMessages.ResolveCall;
 import dev.vertxmesh.registry.Membership.MembershipChange;
 import dev.vertxmesh.registry.Membership.Registration;
 import dev.vertxmesh.runtime.AgentVerticle;
@@ -366,6 +369,14 @@ public final class ProcAgent extends AgentVerticle {
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
             .on(Action.DESCRIBE_JVM, DescribeJvm.class, query -> Journal.of(vertx).describe(query))
+            .on(
+                Action.LIST_FAILING_CALLS,
+                ListFailingCalls.class,
+                query -> StoreMonitors.of(vertx).failing(query))
+            .on(
+                Action.RESOLVE_CALL,
+                ResolveCall.class,
+                call -> StoreMonitors.of(vertx).resolve(call).map(Ack.YES))
             .on(Action.ASK_KEY, AskKey.class, ask -> entities(ask.mesh()).ask(ask))
             .on(Action.GET_KEYS, KeyQuery.class, query -> entities(query.mesh()).state(query))
             .on(Action.RESTART_KEY, RestartKey.class, stop -> entities(stop.mesh()).restart(stop))

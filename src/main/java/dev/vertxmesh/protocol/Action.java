@@ -55,6 +55,8 @@ public enum Action {
   DELIVER,
   DESCRIBE_PROC,
   DESCRIBE_JVM,
+  LIST_FAILING_CALLS,
+  RESOLVE_CALL,
   EXAMINE_PROC,
   SCRAPE_REPLICA,
   // to both

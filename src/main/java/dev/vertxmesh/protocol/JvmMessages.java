@@ -3,6 +3,7 @@ package dev.vertxmesh.protocol;
 import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.RunReport;
+import dev.vertxmesh.protocol.StoreMessages.StoreReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ public final class JvmMessages {
    * @param version that of the application in this JVM, if it has one
    * @param failingIds for each name, how many entities have failed to start since the latest that
    *     has started
+   * @param stores those of its durable entities
    */
   public record JvmReport(
       String name,
@@ -58,7 +60,8 @@ public final class JvmMessages {
       Optional<List<String>> network,
       Optional<String> version,
       Optional<Map<String, EntityCounts>> entities,
-      Optional<Map<String, Long>> failingIds) {
+      Optional<Map<String, Long>> failingIds,
+      Optional<List<StoreReport>> stores) {
 
     /** What the entities of a name have done in this JVM. */
     public EntityCounts entitiesOf(String mesh) {

@@ -4,12 +4,14 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.EntityCounts;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.model.Status;
+import dev.vertxmesh.protocol.StoreMessages.Backlog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -72,6 +74,16 @@ public interface AgentMetrics extends Shareable {
     return () -> {};
   }
 
+  /** Registers the metrics of the writes of a durable name. */
+  default WriteMetrics writes(String name) {
+    return new WriteMetrics() {};
+  }
+
+  /** Shows the backlog of a name, which is empty while it is unknown, until the result is run. */
+  default Runnable storedCalls(String name, Supplier<Optional<Backlog>> backlog) {
+    return () -> {};
+  }
+
   /** Registers the metrics of the typed calls that one verticle of that name serves. */
   default CallMetrics calls(Vertx vertx, String name) {
     return CallMetrics.NONE;
@@ -89,6 +101,13 @@ public interface AgentMetrics extends Shareable {
 
     /** Records a call of a method that the interface has. Called on any thread. */
     default void record(String method, CallOutcome outcome, long nanos) {}
+
+    default void close() {}
+  }
+
+  interface WriteMetrics {
+
+    default void record(boolean stored, long nanos) {}
 
     default void close() {}
   }

@@ -236,10 +236,10 @@ final class MemorySession implements StoreSession {
   }
 
   @Override
-  public synchronized Future<List<FailingCall>> failing(int limit) {
+  public synchronized Future<List<FailingCall>> failing(String name, int limit) {
     return Future.succeededFuture(
         calls.values().stream()
-            .filter(call -> call.attempts() > 0)
+            .filter(call -> call.attempts() > 0 && call.receiver().name().equals(name))
             .limit(limit)
             .map(
                 call ->

@@ -255,11 +255,11 @@ abstract class SqlSession implements StoreSession {
   }
 
   @Override
-  public Future<List<FailingCall>> failing(int limit) {
+  public Future<List<FailingCall>> failing(String name, int limit) {
     Sql sql =
         Sql.of("SELECT number, name, id, label, method, attempts, COALESCE(cause, ''), due")
             .add(" FROM {calls} {by failing} WHERE application = ? AND attempts > 0", application)
-            .add(" ORDER BY number LIMIT " + limit);
+            .add(" AND name = ? ORDER BY number LIMIT " + limit, name);
     return select(sql)
         .map(
             rows ->

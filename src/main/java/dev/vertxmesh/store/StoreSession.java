@@ -175,8 +175,8 @@ public interface StoreSession {
   /** The backlog of each name that has a due or a failing call. */
   Future<Map<String, Backlog>> survey();
 
-  /** Lists the failing calls with the lowest numbers. */
-  Future<List<FailingCall>> failing(int limit);
+  /** Lists the failing calls to a name with the lowest numbers. */
+  Future<List<FailingCall>> failing(String name, int limit);
 
   /** Makes a failing call due now, and returns whether there is one of that number. */
   Future<Boolean> retry(long number);

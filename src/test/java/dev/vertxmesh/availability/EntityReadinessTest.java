@@ -147,6 +147,7 @@ class EntityReadinessTest {
             Optional.empty(),
             Optional.empty(),
             Optional.of(Map.of(NAME, counts)),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -26,6 +27,7 @@ final class FaultyStore implements EntityStore {
   final StoreSession rows = memory.open(null, "").await();
 
   final Queue<List<Change>> writes = new ConcurrentLinkedQueue<>();
+  final AtomicInteger listings = new AtomicInteger();
   volatile boolean away;
 
   /** Gets each batch, and what would store it. */
@@ -43,6 +45,9 @@ final class FaultyStore implements EntityStore {
                   if (method.getName().equals("write")) {
                     return write(
                         ((List<?>) arguments[0]).stream().map(Change.class::cast).toList());
+                  }
+                  if (method.getName().equals("failing")) {
+                    listings.incrementAndGet();
                   }
                   return away && method.getReturnType() == Future.class
                       ? Future.failedFuture("connection refused")

@@ -17,6 +17,7 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -123,7 +124,10 @@ abstract class Notebooks {
   }
 
   List<FailingCall> failing() {
-    return store.rows.failing(1_000).await();
+    return store.rows.survey().await().keySet().stream()
+        .flatMap(name -> store.rows.failing(name, 1_000).await().stream())
+        .sorted(Comparator.comparingLong(FailingCall::number))
+        .toList();
   }
 
   static MeshException failureOf(Future<?> call) {

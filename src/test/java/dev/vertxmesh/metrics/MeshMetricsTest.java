@@ -71,6 +71,8 @@ class MeshMetricsTest {
     meters.application("shop-1", "1.4.2");
     meters.job("purge", () -> 0);
     meters.entities("carts", () -> EntityCounts.NONE);
+    meters.writes("carts");
+    meters.storedCalls("carts", Optional::empty);
     meters.calls(vertx, "billing").record("Billing.book", AgentMetrics.CallOutcome.SUCCEEDED, 1);
     meters.mesh("devices", true).keys(1, List.of("pump"), false);
 

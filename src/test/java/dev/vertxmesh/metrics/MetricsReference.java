@@ -45,6 +45,8 @@ final class MetricsReference {
 
       The timers of [typed calls](../application/messaging.md#traces-and-metrics) are in each JVM that serves them, and are removed a minute after its last verticle of that name has stopped. In a proc, their label `mesh` names the mesh of the actors.
 
+      Each JVM with durable entities counts the stored calls of its whole store every 5 s, so take the maximum of `vertx_mesh_stored_calls_…` over the JVMs, and never their sum. The value is `NaN` while the store does not answer. A name that the JVM has not declared has series only while calls to it are due or failing.
+
       ## Reference
 
       The series of a mesh start at 0, and are removed a minute after the mesh has terminated (`mesh.ended.retention`). A timer has the series `_count`, `_sum`, `_max` and `_bucket`. Hosts also serve the usual `vertx_…`, `jvm_…`, `process_…` and `system_…` series.

@@ -12,7 +12,9 @@ import dev.vertxmesh.proc.entity.EntityStates.Entity;
 import dev.vertxmesh.proc.entity.EntityStates.Refusal;
 import dev.vertxmesh.proc.entity.EntityStorage;
 import dev.vertxmesh.proc.entity.StoredState;
+import dev.vertxmesh.proc.entity.WriteCounter;
 import dev.vertxmesh.protocol.Outcome;
+import dev.vertxmesh.runtime.AgentMetrics;
 import dev.vertxmesh.store.StoreSession;
 import dev.vertxmesh.store.StoreSession.NewCall;
 import io.vertx.core.Future;
@@ -315,7 +317,7 @@ final class DurableJvm implements DueCalls.Entities {
       this.entity = entity;
       EntityFactory.Durable<String> factory =
           new EntityFactory.Durable<>(
-              new DurableShards(storage),
+              new DurableShards(storage, new WriteCounter(AgentMetrics.NONE.writes(""))),
               TEXT,
               loaded -> {
                 state = loaded;

@@ -198,8 +198,8 @@ final class SimulatedStore implements StoreSession {
   }
 
   @Override
-  public Future<List<FailingCall>> failing(int limit) {
-    return rows.failing(limit);
+  public Future<List<FailingCall>> failing(String name, int limit) {
+    return rows.failing(name, limit);
   }
 
   @Override

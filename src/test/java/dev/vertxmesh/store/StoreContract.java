@@ -163,7 +163,9 @@ abstract class StoreContract {
   }
 
   List<FailingCall> failing() {
-    return call(() -> session.failing(10));
+    return call(() -> session.survey()).keySet().stream()
+        .flatMap(name -> call(() -> session.failing(name, 10)).stream())
+        .toList();
   }
 
   void postpone(DueCall call, String cause, Duration delay) {
@@ -406,7 +408,8 @@ abstract class StoreContract {
 
     assertThat(due(BOB)).containsExactly(calls.get(2));
     assertThat(failing()).extracting(FailingCall::cause).containsExactly("one", "zwei 😀");
-    FailingCall listed = call(() -> session.failing(1)).get(0);
+    assertThat(call(() -> session.failing("other", 1))).isEmpty();
+    FailingCall listed = call(() -> session.failing(BOB.name(), 1)).get(0);
     assertThat(listed)
         .isEqualTo(
             new FailingCall(first, BOB, Optional.empty(), "deposit", 1, "one", listed.due()));

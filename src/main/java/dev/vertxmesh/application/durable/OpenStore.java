@@ -1,11 +1,14 @@
 package dev.vertxmesh.application.durable;
 
+import dev.vertxmesh.metrics.ApplicationMeters;
 import dev.vertxmesh.proc.entity.DurableShards;
 import dev.vertxmesh.proc.entity.EntityStorage;
+import dev.vertxmesh.proc.entity.StoreMonitor;
+import dev.vertxmesh.proc.entity.StoreMonitors;
+import dev.vertxmesh.protocol.StoreMessages.Backlog;
 import dev.vertxmesh.runtime.PeriodicTask;
 import dev.vertxmesh.runtime.Scheduler;
 import dev.vertxmesh.store.StoreSession;
-import dev.vertxmesh.store.StoreSession.Backlog;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
@@ -26,7 +29,8 @@ final class OpenStore {
 
   private final Vertx vertx;
   private final StoreSession session;
-  private final String application;
+  private final String rows;
+  private final StoreMonitor monitor;
   private final EntityStorage storage;
   private final PeriodicTask surveys;
   private final Map<String, Name> names = new HashMap<>();
@@ -36,7 +40,10 @@ final class OpenStore {
     Scheduler scheduler = Scheduler.of(vertx);
     this.vertx = vertx;
     this.session = session;
-    this.application = application;
+    this.rows = session.identity() + " " + application;
+    this.monitor =
+        new StoreMonitor(
+            StoreMonitors.of(vertx), ApplicationMeters.of(vertx), session, rows, scheduler);
     this.storage =
         new EntityStorage(session, scheduler, (name, ids) -> StorePeers.notify(vertx, name, ids));
     this.surveys = new PeriodicTask(scheduler, () -> SURVEY_INTERVAL, (due, now) -> survey());
@@ -57,19 +64,14 @@ final class OpenStore {
    */
   Future<DurableShards> add(String name, Runnable onOtherStore) {
     StorePeers peers =
-        new StorePeers(
-            vertx,
-            name,
-            session.identity() + " " + application,
-            ids -> storage.onNotified(name, ids),
-            onOtherStore);
+        new StorePeers(vertx, name, rows, ids -> storage.onNotified(name, ids), onOtherStore);
     return session
         .checkOwner(name)
         .compose(checked -> peers.meetsOtherStore())
         .compose(other -> other ? Future.failedFuture(otherStore(name)) : peers.register())
         .map(
             registered -> {
-              DurableShards shards = new DurableShards(storage);
+              DurableShards shards = new DurableShards(storage, monitor.add(name));
               names.put(name, new Name(shards, peers));
               storage.add(name, shards);
               surveys.start();
@@ -85,6 +87,7 @@ final class OpenStore {
   void remove(String name) {
     Optional.ofNullable(names.remove(name)).ifPresent(known -> known.peers().close());
     storage.remove(name);
+    monitor.remove(name);
     if (names.isEmpty()) {
       surveys.stop();
     }
@@ -94,7 +97,7 @@ final class OpenStore {
     names.values().forEach(name -> name.peers().announce());
     if (survey.isComplete()) {
       survey =
-          session
+          monitor
               .survey()
               .compose(this::markUnserved)
               .onFailure(failure -> LOG.debug("the stored calls cannot be counted", failure));

@@ -16,12 +16,18 @@ public final class DurableShards implements DueCalls.Entities {
   }
 
   private final EntityStorage storage;
+  private final WriteCounter writes;
   private final AtomicReferenceArray<Shard> shards =
       new AtomicReferenceArray<>(EntityMessages.SHARDS);
   private volatile int room;
 
-  public DurableShards(EntityStorage storage) {
+  public DurableShards(EntityStorage storage, WriteCounter writes) {
     this.storage = storage;
+    this.writes = writes;
+  }
+
+  WriteCounter writes() {
+    return writes;
   }
 
   EntityStorage storage() {

@@ -162,6 +162,7 @@ public final class DurableTurns<T> {
     private final StoredState<T>.Transaction transaction;
     private final Executor context;
     private Runnable answer;
+    private long writingSince;
 
     Commit(Call turn, StoredState<T>.Transaction transaction, Executor context) {
       this.context = context;
@@ -190,6 +191,7 @@ public final class DurableTurns<T> {
         onStored();
       } else {
         setProgress(true, true);
+        writingSince = System.nanoTime();
         factory.shards().storage().write(change.get(), DurableTurns.this::mayWrite, this::onResult);
       }
     }
@@ -200,6 +202,7 @@ public final class DurableTurns<T> {
           result.verdict() == Verdict.STORED && !owner.mayStore()
               ? Verdict.UNCERTAIN
               : result.verdict();
+      factory.shards().writes().record(verdict == Verdict.STORED, writingSince, System.nanoTime());
       if (verdict == Verdict.STORED) {
         onStored();
         return;

@@ -3,7 +3,7 @@
  * balancer, any JVM may answer the next one.
  */
 import * as api from "./net/api.js";
-import { combine, remember } from "./model/application.js";
+import { callText, combine, remember } from "./model/application.js";
 import { visible } from "./model/format.js";
 import { applyTheme, initialTheme } from "./theme.js";
 import { applicationPage } from "./view/application.js";
@@ -49,6 +49,10 @@ const actions = {
   restartKey: (name, mesh, key, isEntity, isRunning) =>
     (!isRunning || confirm(`Restart ${visible(key)}, which is running?`)) &&
     act(name, "restart", api.restartKey(mesh, key), () => ({ text: isEntity ? "It has stopped, and starts at its next call." : "The key was restarted." })),
+  retry: (name, stored) => act(name, "retry", api.commandCall(stored.call, "retry"), () => ({ text: `The ${callText(stored)} is due now.` })),
+  discard: (name, stored) =>
+    confirm(`Discard the ${callText(stored)}? It will never run, and what its sender has stored stays.`) &&
+    act(name, "discard", api.commandCall(stored.call, "discard"), () => ({ text: `The ${callText(stored)} was discarded.` })),
 };
 
 function notify(name, notice) {

@@ -5,6 +5,8 @@ import { ago, duration, number, plural, visible } from "./format.js";
 const ANSWER_MILLISECONDS = 2_000;
 /** How long an exception or a failure keeps a verticle from being green. */
 const RECENT_MILLISECONDS = 5 * 60_000;
+/** How long a stored call may be due before it is a finding. */
+const OVERDUE_MILLISECONDS = 60_000;
 /** From the worst to the best. */
 const LEVELS = ["failure", "unknown", "trouble", "well"];
 const EVENT_LOOP = /^(io\.netty\.|io\.vertx\.|dev\.vertxmesh\.|java\.base\/)/;
@@ -78,6 +80,7 @@ function card(parts, now) {
   const later = [...exceptions, ...failures].filter(({ time }) => !ended.length || Date.parse(time) > Date.parse(ended[0].time));
   const findings = [
     ...current,
+    ...problemsOfCalls(first),
     ...ended.map(({ time, jvm, cause }) => ({ level: "trouble", text: `an outage${jvm ? ` in ${jvm}` : ""} ended ${when(time, now)}, ${cause}` })),
     ...(current.some(({ level }) => level === "failure") ? [] : recent(first, later, now)),
   ].map((finding) => ({ ...finding, subject: first.name }));
@@ -141,6 +144,22 @@ function problemsOf(part) {
     run && run.outcome !== "succeeded" && { level: "failure", text: `last run ${run.outcome.replace("-", " ")}: ${causeOfRun(run, part.exceptions)}` },
     part.job?.paused && { level: "trouble", text: "paused" },
   ].filter(Boolean);
+}
+
+/** What is wrong with the stored calls to a name. */
+function problemsOfCalls({ "stored-calls": { unknown, failing, calls: [first] = [], "oldest-due-ms": overdue } = {}, undeclared }) {
+  const example = first ? `, ${failing > 1 ? "such as " : ""}the ${callText(first)}: ${first.cause}` : "";
+  return [
+    unknown && { level: "unknown", text: `its stored calls are unknown: ${unknown}` },
+    failing > 0 && { level: "failure", text: `${plural(failing, "stored call is", "stored calls are")} failing${example}` },
+    undeclared && !failing && { level: "trouble", text: "stored calls wait for it, but no JVM that answers has declared it" },
+    overdue > OVERDUE_MILLISECONDS && { level: "trouble", text: `a stored call has been due for ${duration(overdue)}` },
+  ].filter(Boolean);
+}
+
+/** "call Wallet.deposit to ada", "reminder expiry (Cart.clear) of ada" */
+export function callText({ id, label, method }) {
+  return visible(label === undefined ? `call ${method} to ${id}` : `reminder ${label} (${method}) of ${id}`);
 }
 
 /** The message of a run is short, and has no root cause. The JVM of the run may still know its exception. */

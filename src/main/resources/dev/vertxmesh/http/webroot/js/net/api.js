@@ -28,6 +28,7 @@ export const application = (filter) => get(`${path("application")}?${new URLSear
 export const commandJob = (job, verb) => post(path("jobs", job, verb), {});
 export const restart = (mesh) => post(path("meshes", mesh, "restart"), { reason: "restarted from the dashboard" });
 export const restartKey = (mesh, key) => post(path("meshes", mesh, "restart-key"), { key });
+export const commandCall = (call, verb) => post(path("stored-calls", call, verb), {});
 export const EVENTS_URL = `${path("events")}?heartbeat=true`;
 
 /** All of the cluster, as the message "loaded" wants it. */

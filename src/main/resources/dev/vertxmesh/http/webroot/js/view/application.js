@@ -1,5 +1,5 @@
 /** The view of an application: what is wrong, its JVMs, and a card for each name. */
-import { runMillis, stackText, statusText } from "../model/application.js";
+import { callText, runMillis, stackText, statusText } from "../model/application.js";
 import { clock, duration, latency, number, plural, visible } from "../model/format.js";
 import { PHASES, touchBanner } from "./header.js";
 import { html, nothing, repeat } from "./lit.js";
@@ -60,7 +60,9 @@ function headline({ active, findings, cards, jvms }) {
   if (active) {
     return `This JVM is a standby. ${active.length ? `${active.join(", ")} ${active.length > 1 ? "are" : "is"} active` : "Another JVM is active"}`;
   }
-  const subjects = (...levels) => new Set(findings.filter(({ level }) => levels.includes(level)).map(({ subject }) => subject)).size;
+  // The findings are sorted, so each subject counts at its worst level.
+  const levels = [...new Map(findings.toReversed().map(({ subject, level }) => [subject, level])).values()];
+  const subjects = (level) => levels.filter((each) => each === level).length;
   const parts = [[subjects("failure"), "failing"], [subjects("unknown"), "unknown"], [subjects("trouble"), "to look at"]].filter(([count]) => count);
   if (parts.length) {
     return parts.map(([count, word]) => `${number(count)} ${word}`).join(", ");
@@ -118,7 +120,7 @@ function cards(shown) {
 
 function card(each, shown) {
   const { name, call, level, running, size, places, findings, entities } = each;
-  const [count, unit] = size === undefined ? ["unknown", ""] : entities ? [number(entities.active), "active"] : [`${number(running)} of ${number(size)}`, "running"];
+  const [count, unit] = each.undeclared ? ["not declared", ""] : size === undefined ? ["unknown", ""] : entities ? [number(entities.active), "active"] : [`${number(running)} of ${number(size)}`, "running"];
   const notice = shown.notices.get(name);
   return html`
     <article class="card ${level}" data-name=${name} data-level=${level}>
@@ -130,8 +132,8 @@ function card(each, shown) {
       <p class="chips places">${places.map((place) => html`<span>${place.jvm}${place.running > 1 || entities ? html` <small>×${number(place.running)}</small>` : nothing}</span>`)}</p>
       <ul class="findings">${findings.map((finding) => html`<li class=${finding.level}>${finding.text}</li>`)}</ul>
       ${each.routerNotFound ? html`<p class="quiet">If it uses a <code>Router</code>, the exceptions of its routes are unknown. To see them, pass the router itself to <code>requestHandler</code>.</p>` : nothing}
-      ${job(each, shown)}${counts(each)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
-      ${shown.application.actions ? buttons(each, shown) : nothing}
+      ${job(each, shown)}${counts(each)}${store(each)}${failingCalls(each, shown)}${keys(each, shown)}${exceptions(each, shown)}${events(each, shown)}
+      ${shown.application.actions && !each.undeclared ? buttons(each, shown) : nothing}
       ${notice?.text ? html`<p class="notice ${notice.failed ? "failure" : ""}" role="status"><time>${clock(notice.time)}</time> · ${notice.text}</p>` : nothing}
     </article>
   `;
@@ -161,7 +163,6 @@ function job({ job, runs }, { application: { now } }) {
   }
   const next = job?.["next-run"] ? ` · next ${clock(job["next-run"], now)}` : "";
   const longest = Math.max(1, ...runs.map((run) => runMillis(run) ?? 0));
-  const took = (millis) => (millis === undefined ? "" : millis < 1 ? "<1 ms" : millis < MINUTE ? latency(millis) : duration(millis));
   return html`
     ${job ? html`<p class="about"><code>${job.schedule}</code>${next}</p>` : nothing}
     <details class="runs" open>
@@ -178,10 +179,45 @@ function job({ job, runs }, { application: { now } }) {
   `;
 }
 
+const took = (millis) => (millis === undefined ? "" : millis < 1 ? "<1 ms" : millis < MINUTE ? latency(millis) : duration(millis));
 const causeRow = (cause) => (cause ? html`<tr><td class="wide quiet" colspan="4">${cause}</td></tr>` : nothing);
 
 function counts({ entities }) {
   return entities ? html`<p class="about counts">${plural(entities.starts, "start")} · ${plural(entities.stops, "stop")} · ${plural(entities.failures, "failure")}</p>` : nothing;
+}
+
+function store({ writes, "stored-calls": stored }) {
+  const overdue = stored?.["oldest-due-ms"];
+  const facts = [
+    writes && plural(writes.stored, "write"),
+    writes?.failed && `${number(writes.failed)} failed`,
+    writes?.["latency-ms"] !== undefined && `recently ${latency(writes["latency-ms"])} each`,
+    writes?.unmeasured.length && `unknown in ${writes.unmeasured.join(", ")}`,
+    stored && `oldest due call: ${overdue === undefined ? "unknown" : overdue === 0 ? "none" : took(overdue)}`,
+  ].filter(Boolean);
+  return facts.length ? html`<p class="about store">${facts.join(" · ")}</p>` : nothing;
+}
+
+function failingCalls({ name, "stored-calls": { failing, calls = [], "list-failure": listFailure } = {} }, shown) {
+  if (listFailure) {
+    return html`<p class="about list-failure">The failing calls cannot be listed: ${listFailure}</p>`;
+  }
+  return calls.length
+    ? html`<details class="failing-calls" open>
+        <summary>${calls.length < failing ? `${calls.length} of ` : ""}${plural(Math.max(failing, calls.length), "failing call")}</summary>
+        <div class="rows"><table>${repeat(calls, ({ call }) => call, (stored) => callRow(stored, name, shown))}</table></div>
+      </details>`
+    : nothing;
+}
+
+function callRow(stored, name, shown) {
+  const { actions, application } = shown;
+  const button = (text, action) => html`<td>${actionButton(shown, name, text, () => action(name, stored), `${text} ${callText(stored)}, ${stored.call}`)}</td>`;
+  const next = Date.parse(stored.due) > application.now ? `next ${clock(stored.due, application.now)}` : "due";
+  return html`<tbody class="failure">
+    <tr><td class="wide" title=${stored.call}>${callText(stored)}</td>${application.actions ? [button("Retry", actions.retry), button("Discard", actions.discard)] : nothing}</tr>
+    ${causeRow(`${plural(stored.attempts, "attempt")}, ${next}: ${stored.cause}`)}
+  </tbody>`;
 }
 
 function keys({ name, keys, size, matches, entities, searchFailure }, shown) {
