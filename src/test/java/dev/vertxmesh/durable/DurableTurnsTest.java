@@ -72,6 +72,38 @@ class DurableTurnsTest extends Notebooks {
   }
 
   @Test
+  void deletionNeedsNoRowAndItsIdCanBeUsedAgain() {
+    start();
+    scripts.put("delete", book -> Future.succeededFuture().andThen(now -> book.state.delete()));
+
+    book("a").add("delete").await();
+    assertThat(store.writes).isEmpty();
+    store.put(NAME, "b", "{\"lines\":[\"old\"],\"later\":1}");
+    turn("b", book -> book.add("delete").compose(deleted -> book.append("new"))).await();
+    assertThat(stored("b")).contains("{\"lines\":[\"new\"]}");
+    book("b").add("delete").await();
+    book("b").add("again").await();
+
+    assertThat(stored("b")).contains("{\"lines\":[\"again\"]}");
+    assertThat(starts).hasValue(2);
+  }
+
+  @Test
+  void timerChangesTheStateThroughItsOwnProxy() {
+    start();
+
+    turn(
+            "a",
+            book -> {
+              book.own().setTimer(1, fired -> book("a").add("from a timer"));
+              return book.append("first");
+            })
+        .await();
+
+    await().untilAsserted(() -> assertThat(linesOf("a")).containsExactly("first", "from a timer"));
+  }
+
+  @Test
   void answerActionsAndNextTurnWaitForTheCommit() {
     start();
     Queue<String> events = new ConcurrentLinkedQueue<>();

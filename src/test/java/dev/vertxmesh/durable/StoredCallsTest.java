@@ -169,6 +169,20 @@ class StoredCallsTest extends Notebooks {
   }
 
   @Test
+  void reminderThatBecomesDueWhileNobodyRunsItsNameSeesTheLatestState() {
+    start();
+    turn("a", remind("label", Duration.ofHours(1), "reminded")).await();
+    book("a").add("later").await();
+    mesh.withdraw(NAME).await();
+
+    Future<Void> drained = store.memory.advance(Duration.ofDays(1));
+    start();
+    drained.await();
+
+    assertThat(stored("a")).contains("{\"lines\":[\"later\",\"reminded\"]}");
+  }
+
+  @Test
   void reminderCanRenewItself() {
     start();
     scripts.put(

@@ -15,6 +15,9 @@ public final class DurableShards implements DueCalls.Entities {
     void deliver(StoredCallMessage call);
   }
 
+  /** Each poll names the ids that have a stored call, and a statement has limits. */
+  private static final int MAX_ROOM = 5_000;
+
   private final EntityStorage storage;
   private final WriteCounter writes;
   private final AtomicReferenceArray<Shard> shards =
@@ -36,7 +39,7 @@ public final class DurableShards implements DueCalls.Entities {
 
   /** Adds a shard of a name that may have {@code atMost} entities in this JVM. */
   void add(int rank, Shard shard, int atMost) {
-    room = Math.max(1, atMost / 2);
+    room = Math.max(1, Math.min(atMost / 2, MAX_ROOM));
     shards.set(rank, shard);
   }
 

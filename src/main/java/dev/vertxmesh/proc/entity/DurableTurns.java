@@ -123,6 +123,11 @@ public final class DurableTurns<T> {
     return factory.verticle().apply(state);
   }
 
+  /** The length of its stored JSON, once it has started. */
+  int stateLength() {
+    return state.length();
+  }
+
   /**
    * Ends its writes, so that a successor may load. Returns false while it must wait for one.
    *

@@ -277,6 +277,11 @@ public final class EntityActor extends Instance
   }
 
   @Override
+  public int stateLength() {
+    return durable == null ? 0 : durable.stateLength();
+  }
+
+  @Override
   public boolean mayStore() {
     return shard.actor().gate().isOpen() && !interrupted;
   }

@@ -21,6 +21,9 @@ public final class EntityHost {
   private static final Logger LOG = LoggerFactory.getLogger(EntityHost.class);
   private static final long MAX_TICK_MILLIS = 100;
 
+  /** A stored state is kept as its JSON and as objects, which together take several times more. */
+  private static final int HEAP_PER_STATE = 32;
+
   private final String name;
   private final EntityFactory factory;
   private final DeploymentOptions options;
@@ -46,7 +49,7 @@ public final class EntityHost {
     this.options = options;
     this.limits = limits;
     this.jvmName = jvmName;
-    this.states = new EntityStates<>(limits);
+    this.states = new EntityStates<>(limits, Runtime.getRuntime().maxMemory() / HEAP_PER_STATE);
     this.clock = Contexts.eventBus(vertx);
   }
 

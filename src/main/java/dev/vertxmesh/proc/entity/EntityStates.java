@@ -185,6 +185,11 @@ public final class EntityStates<C extends EntityStates.Call> {
       return true;
     }
 
+    /** The length of its stored state, which it keeps in memory. */
+    default int stateLength() {
+      return 0;
+    }
+
     void stop();
 
     /** Whether its stop() has succeeded, although its undeployment may still wait for a thread. */
@@ -271,6 +276,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     /** What {@link LateCalls} has learned since its queue was last empty. */
     private long leftInVain;
 
+    /** The {@link Instance#stateLength} when it last became idle. */
+    private int stateLength;
+
     private boolean woken;
     private boolean retiring;
     private boolean abandoned;
@@ -345,6 +353,7 @@ public final class EntityStates<C extends EntityStates.Call> {
     private Entity<C> first;
     private Entity<C> last;
     private int size;
+    private long stateLengths;
 
     void add(Entity<C> entity) {
       if (entity.line == this) {
@@ -360,6 +369,7 @@ public final class EntityStates<C extends EntityStates.Call> {
       }
       last = entity;
       size++;
+      stateLengths += entity.stateLength;
     }
 
     static <C extends Call> void leave(Entity<C> entity) {
@@ -378,6 +388,7 @@ public final class EntityStates<C extends EntityStates.Call> {
         entity.next.previous = entity.previous;
       }
       line.size--;
+      line.stateLengths -= entity.stateLength;
       entity.line = null;
       entity.previous = null;
       entity.next = null;
@@ -395,6 +406,7 @@ public final class EntityStates<C extends EntityStates.Call> {
   private final Limits limits;
   private final long idleNanos;
   private final long patienceNanos;
+  private final long maxStateLengths;
 
   /** The entities that run without a call. */
   private final Line<C> idle = new Line<>();
@@ -445,6 +457,12 @@ public final class EntityStates<C extends EntityStates.Call> {
   private OptionalLong crowdedSince = OptionalLong.empty();
 
   public EntityStates(Limits limits) {
+    this(limits, Long.MAX_VALUE);
+  }
+
+  /** Idle entities stop early while the lengths of their stored states exceed the given sum. */
+  public EntityStates(Limits limits, long maxStateLengths) {
+    this.maxStateLengths = maxStateLengths;
     this.limits = limits;
     this.idleNanos = limits.idle().toNanos();
     this.patienceNanos = limits.patience().toNanos();
@@ -719,7 +737,9 @@ public final class EntityStates<C extends EntityStates.Call> {
     evictions = Math.min(evictions, awaitingRoom.size());
     while (idle.first != null
         && queuedIdleStops.size() < MAX_QUEUED_STOPS
-        && (evictions > 0 || (now - idle.first.due >= 0 && plannedStops.size() < MAX_IDLE_STOPS))) {
+        && (evictions > 0
+            || idle.stateLengths > maxStateLengths
+            || (now - idle.first.due >= 0 && plannedStops.size() < MAX_IDLE_STOPS))) {
       Entity<C> entity = idle.first;
       evictions = Math.max(0, evictions - 1);
       addPlannedStop(entity);
@@ -952,7 +972,12 @@ public final class EntityStates<C extends EntityStates.Call> {
       stopLeaving(entity.shard, now);
     } else if (entity.line != idle) {
       entity.due = now + idleNanos;
+      Line.leave(entity);
+      entity.stateLength = entity.instance.stateLength();
       idle.add(entity);
+      if (idle.stateLengths > maxStateLengths) {
+        stopIdle(now);
+      }
     }
   }
 

@@ -58,6 +58,8 @@ public final class StoredState<T> {
   /** How this version writes the value. The row may also have fields of other versions. */
   private String written;
 
+  private volatile int length;
+
   /** Null between turns. */
   private Transaction current;
 
@@ -79,6 +81,7 @@ public final class StoredState<T> {
 
   private void setRow(Row next, String json) {
     row = next;
+    length = next == null ? 0 : next.value().length();
     written = next != null && next.value().equals(json) ? next.value() : json;
   }
 
@@ -92,6 +95,11 @@ public final class StoredState<T> {
 
   public StoreSession.Key key() {
     return key;
+  }
+
+  /** The length of the stored JSON. It takes no lock. */
+  int length() {
+    return length;
   }
 
   /** The stored value. */

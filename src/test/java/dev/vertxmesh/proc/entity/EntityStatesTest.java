@@ -63,6 +63,7 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     private boolean stopping;
     private boolean fenced;
     private boolean abandoned;
+    private int stateLength;
 
     Verticle(Entity<Call> entity, long token) {
       this.entity = entity;
@@ -80,6 +81,11 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
 
     @Override
     public void wake() {}
+
+    @Override
+    public int stateLength() {
+      return stateLength;
+    }
 
     @Override
     public void stop() {
@@ -616,5 +622,25 @@ class EntityStatesTest implements EntityStates.Effects<EntityStatesTest.Call> {
     assertThat(empty).isFalse();
     states.onStopped(verticle.entity, verticle, now);
     assertThat(empty).isTrue();
+  }
+
+  @Test
+  void largeStatesStopTheLongestIdleEntitiesButNoBusyOne() {
+    Duration hour = Duration.ofHours(1);
+    states = new EntityStates<>(new EntityStates.Limits(hour, 100, false, TIMEOUT, TIMEOUT), 1_000);
+
+    for (String id : List.of("busy", "a", "b", "c", "d")) {
+      states.onCall(shard, id, new Call(), now);
+      Verticle verticle = latest.get(id);
+      states.onStarted(verticle.entity, verticle, now);
+      Call call = verticle.take();
+      verticle.stateLength = 400;
+      if (!id.equals("busy")) {
+        states.onAnswered(verticle.entity, call, now);
+      }
+    }
+
+    assertThat(stopRequests).extracting(one -> one.entity.id()).containsExactly("a", "b");
+    assertThat(refusals).isEmpty();
   }
 }
