@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -29,7 +30,8 @@ final class CommitTrap implements AutoCloseable {
   CommitTrap(int serverPort) {
     port =
         vertx
-            .createNetServer()
+            // Each request of the tests then arrives in one piece.
+            .createNetServer(new NetServerOptions().setReceiveBufferSize(1 << 16))
             .connectHandler(
                 near -> {
                   near.pause();

@@ -71,6 +71,26 @@ abstract class MySqlStoreContract extends SqlStoreContract {
   }
 
   @Override
+  String series(int count) {
+    return ("(WITH RECURSIVE s (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM s WHERE i < 499)"
+            + " SELECT a.i * 500 + b.i + 1 AS n FROM s a, s b) series WHERE n <= ")
+        + count;
+  }
+
+  @Override
+  String freezeStatistics(String table) {
+    return "ALTER TABLE %1$s STATS_AUTO_RECALC = 0; ANALYZE TABLE %1$s".formatted(table);
+  }
+
+  @Override
+  long rowsRead() {
+    return sql("SHOW GLOBAL STATUS WHERE Variable_name RLIKE '^Handler_(read|icp_attempts)'")
+        .lines()
+        .mapToLong(line -> Long.parseLong(line.substring(line.indexOf('\t') + 1)))
+        .sum();
+  }
+
+  @Override
   String settings() {
     return "SELECT CONCAT_WS(' ', @@wait_timeout, @@net_read_timeout, @@net_write_timeout,"
         + " @@innodb_lock_wait_timeout, @@lock_wait_timeout, @@sql_select_limit, @@autocommit,"

@@ -52,6 +52,28 @@ abstract class PostgresStoreContract extends SqlStoreContract {
   }
 
   @Override
+  String series(int count) {
+    return "generate_series(1, " + count + ") n";
+  }
+
+  @Override
+  String freezeStatistics(String table) {
+    return "ANALYZE %1$s; ALTER TABLE %1$s SET (autovacuum_enabled = off)".formatted(table);
+  }
+
+  /** A server process reports its counts when it ends. */
+  @Override
+  long rowsRead() {
+    sql(
+        "SELECT pg_terminate_backend(pid, 60000) FROM pg_stat_activity"
+            + " WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()");
+    return Long.parseLong(
+        sql(
+            "SELECT (SELECT sum(seq_tup_read) FROM pg_stat_user_tables)"
+                + " + (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)"));
+  }
+
+  @Override
   String settings() {
     return "SELECT (SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings)"
         + " || (SELECT count(*) FROM pg_prepared_statements)";

@@ -25,6 +25,7 @@ import io.vertx.sqlclient.SqlConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -175,6 +176,59 @@ abstract class SqlStoreContract extends StoreContract {
 
   private String settingsOf(Pool pool) {
     return Sql.text(pool.query(settings()).execute().await().iterator().next(), 0);
+  }
+
+  /** A table with the column {@code n}, from 1 to the count. */
+  abstract String series(int count);
+
+  /** Makes the statistics of a table, and keeps the server from renewing them. */
+  abstract String freezeStatistics(String table);
+
+  /** How many rows and entries of indexes the server has read for connections that have ended. */
+  abstract long rowsRead();
+
+  /** The statistics date from when the tables had one row. */
+  @Test
+  @Tag("full")
+  void noRequestReadsTheRowsThatDoNotConcernIt() {
+    String schema = newSchema();
+    session = open(new SqlStore(pool(options(), 1)).schema(schema));
+    store(set(EVE, NONE, 1, "1", deposit(EVE, "[]")));
+    String calls = schema + ".vertx_mesh_calls";
+    String state = schema + ".vertx_mesh_state";
+    sql(freezeStatistics(calls) + "; " + freezeStatistics(state));
+    String insert =
+        "INSERT INTO %s (application, name, id, shard, due, place, method, arguments, size, headers)"
+                .formatted(calls)
+            + " SELECT '%s', '%s', %s, 1, %s, %s, 'ring', '[]', 2, '' FROM "
+            + series(100_000);
+    String later = FUTURE.toEpochMilli() + " - n";
+    sql(insert.formatted(application, "wallets", "CONCAT('w', n)", later, later));
+    sql(insert.formatted(application, "carts", "'hot'", "n", "-1"));
+    sql(
+        "INSERT INTO %s SELECT '%s', 'wallets', CONCAT('w', n), 1, '1' FROM %s"
+            .formatted(state, application, series(100_000)));
+    closePools();
+    long before = rowsRead();
+
+    session = open(new SqlStore(pool(options(), 1)).schema(schema));
+    Key hot = new Key("carts", "hot");
+    call(() -> session.checkOwner("wallets"));
+    assertThat(call(() -> session.findDue(shards(1), List.of(ANN), 10))).containsExactly(EVE);
+    assertThat(call(() -> session.survey())).containsOnlyKeys("wallets", "carts");
+    List<DueCall> due = call(() -> session.readDue(List.of(hot, ANN), 10, 1000));
+    assertThat(load(wallet("w1"), wallet("w2"), ANN)).hasSize(2);
+    store(
+        consume(due.get(0), send(hot, reminder(hot, "a", FUTURE))),
+        set(wallet("w1"), 1, 2, "2"),
+        new StoreSession.Change(wallet("w2"), 1, Optional.empty(), NONE, List.of(), List.of()));
+    postpone(due.get(1), "broken", Duration.ZERO);
+    call(() -> session.markUnserved("carts", "nobody", 10));
+    assertThat(failing()).hasSize(10);
+    assertThat(call(() -> session.retry(due.get(1).number()))).isTrue();
+    assertThat(call(() -> session.discard(due.get(1).number()))).isTrue();
+    closePools();
+    assertThat(rowsRead() - before).isBetween(30L, 1000L);
   }
 
   /** A statement after which the table refuses the text of Ann or Eve, and quotes it. */
