@@ -50,6 +50,7 @@ open module dev.vertxmesh {
   exports dev.vertxmesh.protocol;
   exports dev.vertxmesh.registry;
   exports dev.vertxmesh.settings;
+  exports dev.vertxmesh.store;
   exports dev.vertxmesh.subscription;
   exports dev.vertxmesh.testing;
 

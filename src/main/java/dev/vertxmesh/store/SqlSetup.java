@@ -52,6 +52,7 @@ final class SqlSetup {
   private Database database;
   private Dialect dialect;
   private String account;
+  private boolean lz4;
 
   private SqlSetup(Database database, String application) {
     this.database = database;
@@ -103,7 +104,9 @@ final class SqlSetup {
     dialect = transaction.dialect();
     if (dialect == POSTGRESQL) {
       return transaction
-          .script("SELECT current_user::text, current_setting('server_encoding')")
+          .script(
+              "SELECT current_user::text, current_setting('server_encoding'), EXISTS (SELECT FROM pg_settings"
+                  + " WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals))")
           .map(rows -> checkPostgres(rows.iterator().next()));
     }
     return transaction
@@ -115,6 +118,7 @@ final class SqlSetup {
 
   private Void checkPostgres(Row login) {
     account = text(login, 0);
+    lz4 = login.getBoolean(2);
     require(
         List.of("UTF8", "SQL_ASCII").contains(text(login, 1)),
         "the encoding of the database is %s, which lacks most characters. Use one with UTF8"
@@ -152,7 +156,7 @@ final class SqlSetup {
                 found.size() > 0
                     ? Future.succeededFuture(found)
                     : transaction
-                        .script(dialect.createTables())
+                        .script(dialect.createTables(lz4))
                         .compose(created -> transaction.script(SCHEMAS)))
         .map(found -> found.stream().map(row -> text(row, 0)).toList())
         .andThen(
@@ -199,7 +203,7 @@ final class SqlSetup {
 
   private Future<RowSet<Row>> create(Transaction transaction) {
     return transaction.script(
-        (dialect == POSTGRESQL ? TAKE_TURN + "; " : "") + dialect.createTables());
+        (dialect == POSTGRESQL ? TAKE_TURN + "; " : "") + dialect.createTables(lz4));
   }
 
   private Future<String> identify(Transaction transaction) {
@@ -264,7 +268,7 @@ final class SqlSetup {
       statements.add("CREATE SCHEMA IF NOT EXISTS " + name);
       statements.add("GRANT USAGE ON SCHEMA %s TO %s".formatted(name, user));
     }
-    statements.add(dialect.render(dialect.createTables(), schema));
+    statements.add(dialect.render(dialect.createTables(lz4), schema));
     for (String table : List.of("{state}", "{calls}", "{store}")) {
       statements.add(
           "GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s"

@@ -78,7 +78,7 @@ public interface StoreSession {
     CONFLICT,
     /** Another transaction holds its row or its consumed call. */
     LOCKED,
-    /** The database has refused the write because of this change or another one in it. */
+    /** The database has refused the write or was too slow, because of this or another change. */
     REFUSED,
     /** The write could not begin in time for its {@link #WRITE_LIMIT}, and may be repeated. */
     EXPIRED,

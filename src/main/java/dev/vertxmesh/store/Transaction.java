@@ -108,6 +108,9 @@ final class Transaction {
   /** Whether the server is known to have refused the commit, or a statement before it. */
   private boolean rolledBack;
 
+  /** Whether a statement with parameters has been sent. */
+  private boolean underWay;
+
   private boolean lost;
   private boolean released;
 
@@ -154,7 +157,8 @@ final class Transaction {
             .setTimer(
                 SECONDS.toMillis(2 * limits.patience),
                 late -> {
-                  Failure failure = judge(new Failure(Verdict.EXPIRED, "the database is silent"));
+                  Failure failure =
+                      judge(new Failure(Verdict.UNAVAILABLE, "the database is silent"));
                   discard().onComplete(gone -> result.tryFail(failure));
                 });
     Future.succeededFuture()
@@ -243,6 +247,7 @@ final class Transaction {
                   return begun;
                 }
                 checkTime();
+                underWay = true;
                 rows = prepared.result().query().execute(values);
               } finally {
                 prepared.result().close();
@@ -298,10 +303,12 @@ final class Transaction {
     }
   }
 
+  /** Statements that are too slow would be so again, so only a late beginning is repeated. */
   private Failure expired() {
     String what = connection == null ? "the pool has given no connection" : "it has not ended";
     return new Failure(
-        Verdict.EXPIRED, "a transaction is given up: " + what + " within " + limits.sending + " s");
+        underWay ? Verdict.REFUSED : Verdict.EXPIRED,
+        "a transaction is given up: " + what + " within " + limits.sending + " s");
   }
 
   private Failure judge(Throwable cause) {
@@ -310,7 +317,7 @@ final class Transaction {
       return new Failure(Verdict.UNCERTAIN, failure.getMessage());
     }
     // The server closes the connection of a JVM that has paused for too long.
-    return failure.verdict == Verdict.UNAVAILABLE && isLate() ? expired() : failure;
+    return failure.verdict == Verdict.UNAVAILABLE && isLate() && !underWay ? expired() : failure;
   }
 
   /** A connection returns to the pool only if the server has confirmed the end. */

@@ -71,6 +71,12 @@ abstract class MySqlStoreContract extends SqlStoreContract {
   }
 
   @Override
+  String slowTrigger(String schema, String table) {
+    return "CREATE TRIGGER %1$s.slow BEFORE INSERT ON %1$s.%2$s FOR EACH ROW DO SLEEP(4)"
+        .formatted(schema, table);
+  }
+
+  @Override
   String series(int count) {
     return ("(WITH RECURSIVE s (i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM s WHERE i < 499)"
             + " SELECT a.i * 500 + b.i + 1 AS n FROM s a, s b) series WHERE n <= ")

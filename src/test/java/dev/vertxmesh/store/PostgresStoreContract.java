@@ -52,6 +52,16 @@ abstract class PostgresStoreContract extends SqlStoreContract {
   }
 
   @Override
+  String slowTrigger(String schema, String table) {
+    return """
+    CREATE FUNCTION %1$s.slow() RETURNS trigger LANGUAGE plpgsql
+      AS 'BEGIN PERFORM pg_sleep(4); RETURN NEW; END';
+    CREATE TRIGGER slow BEFORE INSERT ON %1$s.%2$s FOR EACH ROW EXECUTE FUNCTION %1$s.slow()
+    """
+        .formatted(schema, table);
+  }
+
+  @Override
   String series(int count) {
     return "generate_series(1, " + count + ") n";
   }

@@ -309,6 +309,19 @@ abstract class SqlStoreContract extends StoreContract {
     assertThat(load(ANN)).isEmpty();
   }
 
+  /** Statements after which each insertion into the table of the schema takes 4 s. */
+  abstract String slowTrigger(String schema, String table);
+
+  @Test
+  @Tag("full")
+  void aWriteThatIsTooSlowIsNotRepeated() {
+    String schema = newSchema();
+    session = open(new SqlStore(pool(options(), 1)).schema(schema));
+    sql(slowTrigger(schema, "vertx_mesh_state"));
+    assertThat(write(set(ANN, NONE, 1, "1"))).containsExactly(REFUSED);
+    assertThat(load(ANN)).isEmpty();
+  }
+
   /** The pool has one connection, so the load proves that the dead one is replaced. */
   @Test
   @Tag("full")
