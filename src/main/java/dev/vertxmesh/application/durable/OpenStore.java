@@ -67,8 +67,9 @@ final class OpenStore {
         new StorePeers(vertx, name, rows, ids -> storage.onNotified(name, ids), onOtherStore);
     return session
         .checkOwner(name)
-        .compose(checked -> peers.meetsOtherStore())
-        .compose(other -> other ? Future.failedFuture(otherStore(name)) : peers.register())
+        .compose(checked -> peers.join())
+        .compose(
+            joined -> joined ? Future.succeededFuture() : Future.failedFuture(otherStore(name)))
         .map(
             registered -> {
               DurableShards shards = new DurableShards(storage, monitor.add(name));

@@ -11,6 +11,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.tracing.TracingPolicy;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,11 @@ import java.util.function.Consumer;
 final class StorePeers {
 
   private static final long TIMEOUT_MILLIS = 2_000;
+  private static final long RETRY_MILLIS = 250;
+
+  /** By default, Hazelcast removes a lost member after a minute. */
+  private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
+
   private static final String IDS = "ids";
   private static final String STORE = "store";
   private static final String SINCE = "since";
@@ -64,19 +70,50 @@ final class StorePeers {
     return ask(vertx, name).map(false).otherwise(ReplyFailures::hasNoConsumer);
   }
 
-  /** Whether one of the other JVMs answers that it uses another store. */
-  Future<Boolean> meetsOtherStore() {
+  /**
+   * Registers this JVM, unless the others use another store. JVMs join one at a time, so those that
+   * have joined agree, and any of them can answer for all.
+   *
+   * @return whether it has joined
+   */
+  Future<Boolean> join() {
+    return vertx
+        .sharedData()
+        .withLock(
+            Addresses.durable(name),
+            JOIN_TIMEOUT.toMillis(),
+            () ->
+                storeOfOthers(System.nanoTime() + JOIN_TIMEOUT.toNanos())
+                    .compose(
+                        other ->
+                            other.orElse(store).equals(store)
+                                ? register().map(true)
+                                : Future.succeededFuture(false)));
+  }
+
+  /** A JVM that does not answer may be busy, so it is asked until the cluster has removed it. */
+  private Future<Optional<String>> storeOfOthers(long deadline) {
     return ask(vertx, name)
-        .map(reply -> storeOf(reply).filter(other -> !other.equals(store)).isPresent())
-        .otherwise(false);
+        .map(StorePeers::storeOf)
+        .recover(
+            failure -> {
+              if (ReplyFailures.hasNoConsumer(failure)) {
+                return Future.succeededFuture(Optional.empty());
+              }
+              return System.nanoTime() - deadline < 0
+                  ? vertx.timer(RETRY_MILLIS).compose(due -> storeOfOthers(deadline))
+                  : Future.failedFuture(
+                      "the other JVMs of that name do not report their store: "
+                          + ReplyFailures.describe(failure));
+            });
   }
 
-  Future<Void> register() {
+  private Future<Void> register() {
     consumer = InternalMessages.bus(vertx).consumer(Addresses.durable(name), this::onMessage);
-    return consumer.completion().onSuccess(registered -> announce());
+    return consumer.completion();
   }
 
-  /** Reaches the JVMs that have started at the same time, or behind a partition. */
+  /** Reaches the JVMs that have joined behind a partition. */
   void announce() {
     publish(vertx, name, own());
   }
