@@ -97,9 +97,12 @@ public final class EntityHost {
 
   /** Abandons all entities, and completes once they are undeployed. */
   synchronized Future<?> abandon() {
-    Future<?> undeployed = Future.join(shards.stream().map(ShardVerticle::abandon).toList());
-    reportUnstopped();
-    return undeployed;
+    // No worker begins a further stop() between the first shard and the last.
+    synchronized (states) {
+      Future<?> undeployed = Future.join(shards.stream().map(ShardVerticle::abandon).toList());
+      reportUnstopped();
+      return undeployed;
+    }
   }
 
   private void reportUnstopped() {
