@@ -128,6 +128,17 @@ public final class DurableTurns<T> {
     return state.length();
   }
 
+  /** The failure of an overdue start or turn, if that waits for the store. */
+  synchronized Optional<Throwable> overdueRequest() {
+    String problem =
+        writing
+            ? "the turn may have been stored: the store has not completed its write in time"
+            : "its state cannot be loaded: the store has not answered in time";
+    return writing || (state == null && loaded == null)
+        ? Optional.of(new StoreFailure(problem))
+        : Optional.empty();
+  }
+
   /**
    * Ends its writes, so that a successor may load. Returns false while it must wait for one.
    *

@@ -326,7 +326,13 @@ public final class EntityActor extends Instance
                 starting ? "its start()" : "a call",
                 shard.host().limits().patience().toMillis(),
                 describeCycle());
-    shard.later(() -> fail(DetectedBy.PING, new TimeoutException(problem)));
+    shard.later(
+        () ->
+            fail(
+                DetectedBy.PING,
+                Optional.ofNullable(durable)
+                    .flatMap(DurableTurns::overdueRequest)
+                    .orElseGet(() -> new TimeoutException(problem))));
   }
 
   @Override
