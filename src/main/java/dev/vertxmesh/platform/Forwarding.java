@@ -1,6 +1,5 @@
 package dev.vertxmesh.platform;
 
-import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -12,7 +11,6 @@ import io.vertx.core.eventbus.impl.clustered.ClusteredMessage;
 import java.lang.invoke.VarHandle;
 import java.lang.reflect.Method;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -72,16 +70,10 @@ public final class Forwarding {
     }
   }
 
-  /**
-   * Gives the published message with these {@link #bytesOf bytes} only to some of its consumers.
-   */
-  public static void passOn(Vertx vertx, Buffer bytes, Predicate<Context> ofConsumer) {
+  /** A new copy of the published message with these {@link #bytesOf bytes}. */
+  public static Message<?> passedOn(Vertx vertx, byte[] bytes) {
     EventBusImpl bus = (EventBusImpl) vertx.eventBus();
-    String address = Codecs.read(bus, bytes, new PassedOn(bus)).address();
-    Routes.clusteredConsumers(bus, address)
-        .filter(consumer -> ofConsumer.test(Registrations.contextOf(consumer)))
-        .forEach(
-            consumer -> Diversion.deliver(consumer, Codecs.read(bus, bytes, new PassedOn(bus))));
+    return Codecs.read(bus, Buffer.buffer(bytes), new PassedOn(bus));
   }
 
   public static boolean isPassedOn(Message<?> message) {

@@ -1,7 +1,6 @@
 package dev.vertxmesh.platform;
 
 import io.vertx.core.Future;
-import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.impl.HandlerHolder;
@@ -143,14 +142,6 @@ public final class Routes {
     return consumersIn(inTurn.stream().filter(holder -> !(remote && holder.isLocalOnly())))
         .filter(test)
         .findFirst();
-  }
-
-  /** The visible consumers of an address that take messages from other nodes. */
-  static Stream<MessageConsumer<?>> clusteredConsumers(EventBus bus, String address) {
-    List<HandlerHolder<?>> all = new ArrayList<>();
-    Optional.ofNullable(Registrations.<Iterable<HandlerHolder<?>>>of(bus).get(address))
-        .ifPresent(holders -> holders.forEach(all::add));
-    return consumersIn(all.stream().filter(holder -> !holder.isLocalOnly()));
   }
 
   /** Whether a registered consumer takes no messages from other nodes. */

@@ -484,6 +484,12 @@ final class ActorGroup implements Recipients, SpawnedActors.Listener {
     return handover.emptied().compose(empty -> handover.close());
   }
 
+  void passOn(int rank, List<byte[]> published) {
+    Optional.ofNullable(spawns.find(rank))
+        .flatMap(spawn -> spawn.endpoints().existing(rank))
+        .ifPresent(endpoints -> endpoints.passOn(published));
+  }
+
   CastPage onFetch(FetchCasts request) {
     return handover.onFetch(request);
   }

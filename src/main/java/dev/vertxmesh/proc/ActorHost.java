@@ -20,6 +20,7 @@ import dev.vertxmesh.protocol.ControllerMessages.SpawnMesh;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.LifecycleMessages.CastPage;
 import dev.vertxmesh.protocol.LifecycleMessages.FetchCasts;
+import dev.vertxmesh.protocol.LifecycleMessages.PassPublished;
 import dev.vertxmesh.protocol.ProcMessages.DescribeProc;
 import dev.vertxmesh.protocol.ProcMessages.ProcState.Traffic;
 import dev.vertxmesh.protocol.ProcMessages.SpawnActors;
@@ -175,6 +176,10 @@ final class ActorHost implements ActorGroup.Listener {
   @Override
   public boolean isMigrating() {
     return migrating;
+  }
+
+  void passOn(PassPublished held) {
+    find(held.mesh()).ifPresent(group -> group.passOn(held.rank(), held.messages()));
   }
 
   CastPage onFetch(FetchCasts request) {

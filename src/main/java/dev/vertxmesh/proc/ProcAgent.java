@@ -14,7 +14,6 @@ import dev.vertxmesh.model.Status;
 import dev.vertxmesh.platform.Blocking;
 import dev.vertxmesh.platform.Contexts;
 import dev.vertxmesh.platform.Deployments;
-import dev.vertxmesh.platform.Forwarding;
 import dev.vertxmesh.proc.delivery.InboundLinks;
 import dev.vertxmesh.proc.delivery.JsonDelivery;
 import dev.vertxmesh.proc.entity.StoreMonitors;
@@ -85,7 +84,6 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -97,7 +95,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -364,7 +361,10 @@ public final class ProcAgent extends AgentVerticle {
                 Action.FETCH_CASTS,
                 FetchCasts.class,
                 fetch -> Future.succeededFuture(actors.onFetch(fetch)))
-            .on(Action.PASS_PUBLISHED, PassPublished.class, held -> acknowledge(() -> passOn(held)))
+            .on(
+                Action.PASS_PUBLISHED,
+                PassPublished.class,
+                held -> acknowledge(() -> actors.passOn(held)))
             .on(Action.STOP_ALL, StopAll.class, stop -> acknowledge(() -> onStopAll(stop)))
             .on(Action.DUMP_THREADS, DumpThreads.class, this::onDumpThreads)
             .on(Action.DESCRIBE_PROC, DescribeProc.class, this::describe)
@@ -534,15 +534,6 @@ public final class ProcAgent extends AgentVerticle {
           spawn.mesh() + " is the proc mesh of this proc; give the actor mesh another name");
     }
     return spawn;
-  }
-
-  private void passOn(PassPublished held) {
-    Predicate<Caller> successor =
-        actor -> actor.mesh().equals(held.mesh()) && actor.rank() == held.rank();
-    for (byte[] message : held.messages()) {
-      Forwarding.passOn(
-          vertx, Buffer.buffer(message), own -> Caller.of(own).filter(successor).isPresent());
-    }
   }
 
   private void onStopAll(StopAll stop) {

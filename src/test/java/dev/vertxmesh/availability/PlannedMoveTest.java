@@ -196,6 +196,32 @@ class PlannedMoveTest {
   }
 
   @Test
+  @Tag("full")
+  void consumerThatIsPausedForLongGetsEachPublishedMessageOnce() {
+    Promise<MessageConsumer<?>> paused = Promise.promise();
+    beginMove(
+        this::consume,
+        own ->
+            mayStartOn(own)
+                .map(open -> own.eventBus().consumer(name).pause().handler(this::handle))
+                .onSuccess(paused::complete));
+    client.eventBus().publish(name, "before its start");
+    awaitSent(client);
+    mayStart.complete();
+    paused.future().await().completion().await();
+    client.eventBus().publish(name, "after its start");
+    handedOver.await();
+
+    // This is longer than any message waits for a successor.
+    client.timer(Duration.ofSeconds(27).toMillis()).await();
+    paused.future().result().resume();
+
+    request(client, "behind them").await();
+    assertThat(handled)
+        .containsExactlyInAnyOrder("before its start", "after its start", "behind them");
+  }
+
+  @Test
   void requestThatCannotLeaveItsJvmFails() {
     beginMove(this::consume, own -> mayStart.future().compose(open -> consume(own)));
     DeliveryOptions options = new DeliveryOptions().setCodecName(Reversing.NAME);

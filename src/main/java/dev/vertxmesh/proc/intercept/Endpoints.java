@@ -125,6 +125,11 @@ public final class Endpoints {
     }
   }
 
+  /** Takes what was published while the predecessor in another JVM still had the addresses. */
+  public void passOn(List<byte[]> published) {
+    receiver.passOn(published, plainConsumers(consumer -> !consumer.isLocal()));
+  }
+
   /** Whether a successor runs, whose start has registered its own consumer in place of this one. */
   boolean isReplaced(TrackedConsumer consumer) {
     return receiver.isReplaced() && receiver.isOfStart(consumer.consumer());

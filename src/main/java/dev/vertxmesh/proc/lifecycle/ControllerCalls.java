@@ -76,8 +76,7 @@ public record ControllerCalls(
   }
 
   /** Sends the successor of a rank at {@code agent} what was published meanwhile. Never fails. */
-  public Future<?> passPublished(
-      String agent, String mesh, int rank, List<byte[]> messages, Duration limit) {
+  public Future<?> passPublished(String agent, String mesh, int rank, List<byte[]> messages) {
     List<Future<Void>> pages = new ArrayList<>();
     for (Iterator<byte[]> rest = messages.iterator(); rest.hasNext(); ) {
       List<byte[]> page = new ArrayList<>();
@@ -86,7 +85,7 @@ public record ControllerCalls(
         bytes += page.get(page.size() - 1).length;
       }
       PassPublished request = new PassPublished(mesh, rank, page);
-      pages.add(transport.tell(Addresses.proc(agent), Action.PASS_PUBLISHED, request, limit));
+      pages.add(transport.tell(Addresses.proc(agent), Action.PASS_PUBLISHED, request, timeout));
     }
     return Future.join(pages)
         .onFailure(

@@ -75,7 +75,7 @@ final class MoveWatch {
       room.abandonMove();
     } else if (running.filter(one -> one.incarnation() > moved.incarnation()).isPresent()) {
       String agent = running.get().agent();
-      room.onMoved(held -> controller.passPublished(agent, moved.mesh(), rank, held, PATIENCE));
+      room.onMoved(held -> controller.passPublished(agent, moved.mesh(), rank, held));
     }
   }
 

@@ -28,8 +28,19 @@ final class Publishers {
 
   private final Set<Stream> caughtUp = new HashSet<>();
 
+  private int queued;
+
   Publishers(Vertx vertx) {
     this.vertx = vertx;
+  }
+
+  synchronized void onPassedOn() {
+    queued++;
+  }
+
+  /** Whether a consumer has yet to take a message that was passed on. */
+  synchronized boolean hasQueued() {
+    return queued > 0;
   }
 
   /** Takes note of a published message, and returns whether the consumer has had it already. */
@@ -39,6 +50,7 @@ final class Publishers {
       first.computeIfAbsent(stream, absent -> Forwarding.bytesOf(vertx, message));
       return false;
     }
+    queued--;
     if (Forwarding.bytesOf(vertx, message).equals(first.get(stream))) {
       caughtUp.add(stream);
     }

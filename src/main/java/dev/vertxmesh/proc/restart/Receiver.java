@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** One instance of a rank, as the receiver of plain messages and connections. Thread-safe. */
 public final class Receiver {
@@ -295,13 +296,25 @@ public final class Receiver {
         && Diversion.deliver(heirs.get(consumer), message);
   }
 
+  /** Gives each message of a predecessor in another JVM to the consumers of its address. */
+  public void passOn(List<byte[]> published, List<MessageConsumer<?>> consumers) {
+    Map<String, List<MessageConsumer<?>>> byAddress =
+        consumers.stream().collect(Collectors.groupingBy(MessageConsumer::address));
+    for (byte[] bytes : published) {
+      String address = Forwarding.passedOn(agent.owner(), bytes).address();
+      for (MessageConsumer<?> consumer : byAddress.getOrDefault(address, List.of())) {
+        Optional.ofNullable(publishers).ifPresent(Publishers::onPassedOn);
+        Diversion.deliver(consumer, Forwarding.passedOn(agent.owner(), bytes));
+      }
+    }
+  }
+
   private boolean isCopy(MessageConsumer<?> consumer, Message<?> published) {
     Publishers known = publishers;
-    if (known != null && room.hasJustStarted(System.nanoTime())) {
-      return known.isCopy(consumer, published);
+    if (known != null && !known.hasQueued() && !room.hasJustStarted(System.nanoTime())) {
+      publishers = null;
     }
-    publishers = null;
-    return Capability.MOVED_MESSAGES.isAvailable() && Forwarding.isPassedOn(published);
+    return known != null && known.isCopy(consumer, published);
   }
 
   /** The servers whose ports a successor can take over. */
