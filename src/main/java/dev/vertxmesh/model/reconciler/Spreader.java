@@ -314,11 +314,14 @@ final class Spreader implements Placement {
         : next.union(urgent(next.isEmpty() ? startingSince(moving) : draft.now, behind));
   }
 
-  /** The ranks behind these may need as long, and would lose that time by waiting. */
+  /**
+   * The ranks behind these may need as long, and would lose that time by waiting. Silence proves
+   * nothing, because a report may be lost.
+   */
   private boolean isSlowToStop(Ranks moving) {
     return draft.slots().of(moving).stream()
         .map(Assignments.Assignment::slot)
-        .filter(slot -> slot.awaitsStart() && slot.current().isAlive())
+        .filter(slot -> slot.awaitsStart() && slot.current().status() == Status.STOPPING)
         .anyMatch(slot -> draft.isDue(slot.change().orElseThrow().since() + SLOW_STOP));
   }
 

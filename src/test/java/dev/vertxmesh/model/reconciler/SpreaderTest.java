@@ -90,6 +90,10 @@ class SpreaderTest {
   void drainMovesABatchAtATimeUntilOneIsSlowToStop() {
     MeshFixture mesh = MeshFixture.spread(16, "a", "b");
     mesh.drain("a");
+    mesh.reconcile(
+        mesh.plannedSteps().stream()
+            .map(stop -> MeshFixture.report(stop, Status.STOPPING))
+            .toList());
     mesh.after(1_999);
     assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 2));
 
@@ -97,6 +101,17 @@ class SpreaderTest {
     assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 8));
     mesh.settle();
     assertThat(mesh.placement()).containsOnly("b");
+  }
+
+  /** Its report may have gone to a controller that was just moving. */
+  @Test
+  void batchOfWhichNothingIsHeardIsNotSlowToStop() {
+    MeshFixture mesh = MeshFixture.spread(16, "a", "b");
+    mesh.drain("a");
+
+    mesh.after(5_000);
+
+    assertThat(mesh.stops()).isEqualTo(Ranks.range(0, 2));
   }
 
   @ParameterizedTest
