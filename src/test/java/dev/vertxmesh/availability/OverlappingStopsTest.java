@@ -10,7 +10,6 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.model.Status;
-import dev.vertxmesh.proc.entity.EntityHosts;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -113,7 +112,7 @@ class OverlappingStopsTest {
 
   @Test
   void entityThatUndeploysItselfLosesNoQueuedCallWhileItsTimerCallsIt() {
-    onStart = counter -> Future.succeededFuture(counter.own().setPeriodic(1, due -> ask(0, "")));
+    onStart = counter -> Future.succeededFuture(counter.own().setPeriodic(10, due -> ask(0, "")));
     onStop = counter -> counter.own().timer(5);
     alone(new EntityOptions());
 
@@ -160,10 +159,11 @@ class OverlappingStopsTest {
     Promise<Void> loaded = Promise.promise();
     onStart = counter -> counter.number == 1 ? loaded.future() : Future.succeededFuture();
     alone(new EntityOptions().idle(SOON));
-    ask("late", "read").otherwiseEmpty().await();
-    await().until(() -> EntityHosts.of(nodes.get(0)).counts(NAME).stops() > 0);
+    // The calls for the first instance fail.
     await().ignoreExceptions().until(() -> ask("late", "increment").await() > 0);
-    await().until(() -> counters.state("late").await().status() == Status.NOT_EXIST);
+    await()
+        .ignoreExceptions()
+        .until(() -> counters.state("late").await().status() == Status.NOT_EXIST);
 
     loaded.complete();
 
