@@ -42,12 +42,12 @@ test("the end of an outage takes the place of its failures for five minutes, but
     });
   const ended = "trouble: an outage ended 5 min ago, after 1 min: up to 1,000 keys were down, with failures like";
 
-  assert.deepEqual(after("2030-01-01T11:55:00Z", "2030-01-01T11:55:00Z"), [`${ended} broken`]);
+  assert.deepEqual(after("2030-01-01T11:55:00Z", "2030-01-01T11:55:00Z"), [`${ended} refused`]);
   assert.deepEqual(after("2030-01-01T11:55:00Z", TIME), [`${ended} refused`, "trouble: key a failed just now: broken"]);
   assert.deepEqual(after("2030-01-01T11:54:59Z", "2030-01-01T11:54:58Z"), []);
 });
 
-test("the exceptions of many keys are not blamed on the last one", () => {
+test("the exceptions that a JVM of 0.11 has counted for many keys are not blamed on the last one", () => {
   const exceptions = [{ time: TIME, keys: ["a"], count: 300, cause: "broken" }];
   assert.deepEqual(findings({ call: "perKey", exceptions }), ["trouble: threw 300 times, last in key a just now: broken"]);
 });
@@ -57,10 +57,10 @@ test("a stack ends with the application's last frame", () => {
   assert.equal(stackText(thrown), "E: m\n  at io.vertx.A.a()\n  at shop.B.b()\n  ... 1 more");
 });
 
-test("each JVM shows its entities instead of its shards, and an id that is asleep is no finding", () => {
+test("each JVM shows its entities instead of its shards, and an id that is asleep is no finding and no match", () => {
   const places = [{ jvm: "a", running: 128 }, { jvm: "b", running: 128 }];
   const entities = { active: 5, starts: 5, stops: 0, failures: 0, jvms: { a: 5, b: 0 } };
   const keys = [{ key: "ada", status: "not-exist", jvm: "a" }];
   const [card] = combine([{ body: active({ ...billing, call: "onDemand", size: 256, running: 256, places, entities, keys }) }]).cards;
-  assert.deepEqual([card.places.map(({ running }) => running), card.keys.length, card.findings], [[5, 0], 1, []]);
+  assert.deepEqual([card.places.map(({ running }) => running), card.keys.length, card.findings], [[5, 0], 0, []]);
 });

@@ -74,6 +74,8 @@ test("a card says that the exceptions of a Router that was not found are unknown
 
   await shows(card("Shop"), /exceptions of its routes are unknown.*requestHandler/);
   assert.doesNotMatch(await card("Web").innerText(), /are unknown/);
+  await hasLevel("Shop", "unknown");
+  await hasLevel("Web", "trouble");
 });
 
 test("a deployed verticle whose successor does not start says so, also to a page that is opened later", async () => {
@@ -154,17 +156,22 @@ test("a second click does not restart the key that has moved under the pointer",
   // Both clicks have one place, and a second between them, however busy the machine is.
   const click = (key, delay) =>
     restartButton(key).evaluate((button, delay) => {
-      const event = new MouseEvent("click", { detail: 1, clientX: 400, clientY: 400 });
+      const event = new MouseEvent("click", { view: window, detail: 1, clientX: 400, clientY: 400 });
       button.dispatchEvent(Object.defineProperty(event, "timeStamp", { value: 1e9 + delay }));
     }, delay);
 
+  await page.setViewportSize({ ...DESKTOP, height: 300 });
+  await page.evaluate(() => scrollTo(0, 0));
   await click(first, 0);
   await shows(card("valves").locator(".notice"), "The key was restarted.");
+  // So the browser keeps the rows in place when a finding above them appears.
+  assert.equal(await page.evaluate(() => (scrollTo(0, 40), scrollY)), 40);
   await click(second, 1_000);
 
   await shows(card("valves").locator(".notice"), "Nothing was done");
   assert.deepEqual(confirmations, [`Restart ${first}, which is running?`]);
   assert.deepEqual(await starts(), { ...before, [first]: before[first] + 1 });
+  await page.setViewportSize(DESKTOP);
   await page.fill("#filter", "");
 });
 
@@ -185,6 +192,53 @@ test("an outage is shown with its size, and so is its end, also to a page that i
   await page.reload();
   await shows(card("pumps").locator(".findings li:only-child"), /^\s*an outage ended .*, after .*: up to 300 keys were down, with failures like .*the broker refuses/);
   await hasLevel("pumps", "trouble");
+});
+
+test("an outage has its own cause and end beside a key with a wrong password", async () => {
+  await breakAll("pump-7");
+  await shows(card("pumps").locator(".findings"), /key pump-7: .*password/);
+  await breakAll("pump-(7|1..)");
+  await shows(page.locator("#findings"), "outage: 101 of 300 keys are down");
+  await breakAll("pump-7");
+
+  await shows(card("pumps").locator(".findings li"), /^an outage ended .* up to 101 keys were down, with failures like .*the broker refuses/);
+  await shows(card("pumps").locator(".findings li"), /key pump-7.*password/);
+  await breakAll("");
+});
+
+test("a job that overruns its period is judged by its runs, and one with a wrong clock is failing", async () => {
+  const setClock = (job, minutes) => fetch(`${site}/clock?${new URLSearchParams({ job, minutes })}`);
+  const overrun = async (end) => {
+    await shows(card("export").locator(".runs tr").first(), "running");
+    await setClock("export", 1);
+    await fetch(`${site}/export/${end}`);
+  };
+  await setClock("invoices", 60);
+  await setClock("export", 1);
+  await shows(card("invoices").locator(".runs tr"), "succeeded");
+  await setClock("invoices", -60);
+
+  await overrun("fail");
+  await shows(card("export").locator(".findings:has(.trouble) .failure"), /last run failed: .*the broker refuses/);
+  await overrun("finish");
+  await hasLevel("export", "trouble");
+  await shows(card("export").locator(".findings"), "times were skipped");
+  await shows(card("invoices").locator(".findings .failure"), "Correct the clocks");
+});
+
+test("a job can be paused while its triggered run is open", async () => {
+  const button = (name) => card("backup").getByRole("button", { name });
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  await page.route("**/trigger", (route) => released.then(() => route.fulfill({ json: { outcome: "succeeded" } })), { times: 1 });
+  await button("Trigger").press("Enter");
+  await button("Pause").press("Enter");
+
+  await shows(card("backup").locator(".findings"), "paused");
+  release();
+  await button("Resume").press("Enter");
+  await button("Pause").waitFor();
+  await button("Trigger").and(page.locator('[aria-disabled="false"]')).waitFor();
 });
 
 test("that a run has no answer yet is said only until it has ended", async () => {

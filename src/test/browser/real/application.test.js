@@ -128,13 +128,15 @@ for (const clustered of [true, false]) {
         assert.doesNotMatch(await application.get("shop-a", "/ops/mesh/api/v1/application"), /cart-\d/);
 
         const row = card("carts").locator(".keys tr");
+        const answered = page.waitForResponse(async (response) => /filter=cart-200/.test(response.url()) && /not-exist/.test(await response.text()), PATIENCE);
         await page.fill("#filter", "cart-200");
-        await shows(row, /cart-200\s*asleep/);
-        assert.equal(await card("carts").getAttribute("data-level"), "well");
+        await answered;
+        await shows(page.locator(".empty"), "No entity with this id is active.");
         await page.fill("#filter", "cart-7");
         await shows(row, /cart-7\s*running\s*shop-/);
         await row.getByRole("button").click();
-        await shows(row, /cart-7\s*asleep/);
+        await row.waitFor({ state: "detached", ...PATIENCE });
+        assert.equal(await card("carts").getAttribute("data-level"), "well");
         await shows(card("carts").locator(".counts"), "200 starts · 1 stop · 0 failures");
 
         assert.match(await application.get("shop-a", `/carts?id=${encodeURIComponent(MARKUP)}`), /failed/);

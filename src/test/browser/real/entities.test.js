@@ -16,6 +16,8 @@ let site;
 
 const card = (name) => page.locator(`article[data-name="${name}"]`);
 const failingCall = (name, hasText) => card(name).locator(".failing-calls tbody", { hasText });
+const stopButton = (id) => page.getByRole("button", { name: `Stop id ${id}`, exact: true });
+const thrownBy = (id) => card("wallets").locator(".exceptions .entry", { hasText: `key ${id}:` });
 const shows = (locator, hasText) =>
   locator.filter({ hasText }).first().waitFor().catch(async (problem) => assert.fail(`${problem.message}\n${(await page.innerText("body")).slice(0, 4_000)}`));
 const get = (path, query) => fetch(`${site}/${path}?${new URLSearchParams(query)}`).then((response) => response.text());
@@ -42,10 +44,61 @@ test("a card counts the writes, and an entity that is stopped keeps its state", 
   await shows(card("wallets").locator(".store"), /^2 writes · recently [\d.]+ m?s each/);
 
   await page.fill("#filter", "bob");
-  await card("wallets").locator(".keys tr", { hasText: /bob\s*running/ }).getByRole("button").press("Enter");
-  await shows(card("wallets").locator(".keys tr"), /bob\s*asleep/);
+  await shows(card("wallets").locator(".keys tr"), /bob\s*running/);
+  assert.deepEqual(await card("wallets").getByRole("button").allInnerTexts(), ["Stop", "Restart all shards"]);
+  await stopButton("bob").press("Enter");
+  await card("wallets").locator(".keys").waitFor({ state: "detached" });
+  await shows(card("wallets").locator(".notice"), "bob stops until its next call.");
   assert.equal(await get("balance", { id: "bob" }), "7");
   await page.fill("#filter", "");
+});
+
+test("an id without an entity is no match, and was not running if it is stopped", async () => {
+  const answered = page.waitForResponse(/filter=zzzz/).then(() => page.waitForRequest(/filter=zzzz/));
+  await page.fill("#filter", "zzzz");
+  await answered;
+  await shows(page.locator(".empty"), "No entity with this id is active.");
+
+  await page.fill("#filter", "ada");
+  await page.route("**/restart-key", (route) => route.continue({ postData: { key: "adda" } }), { times: 1 });
+  await stopButton("ada").press("Enter");
+  await shows(card("wallets").locator(".notice"), "was not running");
+  await page.fill("#filter", "");
+});
+
+test("two ids that throw at one line have their own counts, and a search finds the earlier one", async () => {
+  await get("freeze", { ids: "kim|lee|guest.*" });
+  for (const id of [...Array(30).fill("kim"), "lee"]) {
+    await get("deposit", { id });
+  }
+  await shows(card("wallets").locator(".findings"), /key lee threw (just now|[^:]* ago) \(other keys: 30 times\).*lee is frozen/);
+  await shows(thrownBy("kim"), "key kim: 30 times");
+  await shows(thrownBy("lee"), "key lee: in ");
+
+  await get("audit", { id: "max" });
+  for (let guest = 0; guest < 12; guest++) {
+    await get("deposit", { id: `guest-${guest}` });
+  }
+  await thrownBy("guest-11").waitFor();
+  assert.deepEqual([await thrownBy("max").count(), await thrownBy("kim").count()], [1, 0]);
+  await page.fill("#filter", "kim");
+  await shows(card("wallets").locator(".exceptions .entry").first(), /30 times[^]*kim is frozen/);
+  await page.fill("#filter", "");
+});
+
+test("a stack that is being read stays in its place when its exception recurs", async () => {
+  const entries = () => card("wallets").locator(".exceptions pre").evaluateAll((all) => all.map((pre) => `${pre.matches(":focus")} ${pre.textContent}`));
+  await thrownBy("kim").waitFor({ state: "detached" });
+  await thrownBy("guest-9").waitFor();
+  await thrownBy("max").locator("pre").focus();
+  const before = await entries();
+
+  await get("audit", { id: "max" });
+  await get("deposit", { id: "guest-9" });
+
+  await shows(thrownBy("max"), "2 times");
+  await shows(thrownBy("guest-9"), "2 times");
+  assert.deepEqual(await entries(), before);
 });
 
 test("a failing call, a failing reminder and a call to an unknown name each have their cause, as text", async () => {

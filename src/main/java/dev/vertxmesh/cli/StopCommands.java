@@ -186,7 +186,11 @@ final class StopCommands {
       String path = ClusterSession.path("meshes", target, "restart-key");
       JsonObject result =
           session().post("restarting " + named, KEY_LIMIT, path, JsonObject.of("key", key));
-      return answer(result, "Restarted " + named + ".");
+      return answer(
+          result,
+          result.getBoolean("was-running", true)
+              ? "Restarted " + named + "."
+              : "The " + named + " was not running.");
     }
 
     @Override

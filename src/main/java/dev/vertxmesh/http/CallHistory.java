@@ -4,6 +4,7 @@ import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.MeshEvent;
 import dev.vertxmesh.model.Ranks;
 import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.ControllerMessages.PastOutage;
 import dev.vertxmesh.protocol.Json;
 import dev.vertxmesh.settings.UserText;
 import io.vertx.core.json.JsonArray;
@@ -26,7 +27,7 @@ final class CallHistory {
   /** Adds the fields. The {@code terminations} reach further back than the page of events. */
   static void addTo(JsonObject json, EventPage page, List<MeshEvent> terminations) {
     json.put("events", ClusterJson.list(page.events(), CallHistory::event));
-    page.outage().ifPresent(outage -> json.put("past-outage", Json.toJson(outage)));
+    page.outage().ifPresent(outage -> json.put("past-outage", outage(outage)));
     List<MeshEvent> failures = terminations.stream().filter(MeshEvent::isFailure).toList();
     failures.stream()
         .max(Comparator.comparing(MeshEvent::time))
@@ -36,6 +37,14 @@ final class CallHistory {
                     "last-failure",
                     event(latest)
                         .put("count", failedSince(latest.time().minus(RECENT), failures))));
+  }
+
+  private static JsonObject outage(PastOutage outage) {
+    return JsonObject.of(
+        "since", outage.since().toString(),
+        "until", outage.until().toString(),
+        "peak", outage.peak(),
+        "cause", outage.example().map(CallHistory::explain).orElse(outage.cause()));
   }
 
   private static int failedSince(Instant since, List<MeshEvent> failures) {

@@ -55,7 +55,7 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
   Future<JsonObject> describe(String filter) {
     JsonObject json = JsonObject.of("name", call.name(), "call", call.call(), "mesh", call.mesh());
     owner.ifPresent(jvm -> json.put("jvm", jvm.name()));
-    json.put("exceptions", exceptions());
+    json.put("exceptions", exceptions(filter));
     if (jvms.all().stream().anyMatch(jvm -> jvm.hasFoundNoRouter(call.mesh()))) {
       json.put("router-not-found", true);
     }
@@ -315,24 +315,33 @@ record CallView(Cluster cluster, Jvms jvms, Declared call, Optional<Jvm> owner) 
     return jvm.exceptions().getOrDefault(call.mesh(), List.of());
   }
 
-  private JsonArray exceptions() {
+  /** The latest ones, after those of the key that is searched for. */
+  private JsonArray exceptions(String filter) {
     Map<Thrown, Jvm> found =
         new TreeMap<>(
-            Comparator.comparing(Thrown::time).reversed().thenComparing(Thrown::toString));
+            Comparator.comparing((Thrown thrown) -> thrown.key().equals(Optional.of(filter)))
+                .thenComparing(Thrown::time)
+                .reversed()
+                .thenComparing(Thrown::toString));
     for (Jvm jvm : jvms.all()) {
       exceptionsIn(jvm).forEach(thrown -> found.put(thrown, jvm));
     }
     return ClusterJson.list(
         found.keySet().stream().limit(Journal.MAX_EXCEPTIONS).toList(),
-        thrown ->
-            CallHistory.withCause(
-                new JsonObject()
-                    .put("time", thrown.time().toString())
-                    .put("jvm", found.get(thrown).name())
-                    .put("ranks", Integer.toString(thrown.rank()))
-                    .put("keys", new JsonArray(thrown.key().stream().toList()))
-                    .put("count", thrown.count()),
-                thrown.cause()));
+        thrown -> exception(thrown, found.get(thrown)));
+  }
+
+  private static JsonObject exception(Thrown thrown, Jvm jvm) {
+    JsonObject row =
+        new JsonObject()
+            .put("time", thrown.time().toString())
+            .put("jvm", jvm.name())
+            .put("ranks", Integer.toString(thrown.rank()))
+            .put("keys", new JsonArray(thrown.key().stream().toList()))
+            .put("count", thrown.count());
+    thrown.since().ifPresent(since -> row.put("since", since.toString()));
+    thrown.total().ifPresent(total -> row.put("total", total));
+    return CallHistory.withCause(row, thrown.cause());
   }
 
   /**

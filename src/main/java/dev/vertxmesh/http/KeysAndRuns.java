@@ -113,13 +113,25 @@ record KeysAndRuns(Cluster cluster) {
         : Future.succeededFuture(json);
   }
 
-  /** Fails unless a key runs after its restart. An entity starts only at its next call. */
-  Future<Void> requireRunning(MeshRecord mesh, String key) {
-    return mesh.isOnDemand()
-        ? Future.succeededFuture()
-        : cluster
-            .keys(new KeyQuery(mesh.name(), Optional.of(key), Optional.empty()))
-            .compose(found -> requireRunning(found.keys().get(0)));
+  /** Fails unless a key runs after its restart. An entity only stops, if it was running. */
+  Future<JsonObject> restart(MeshRecord mesh, String key) {
+    if (!mesh.isOnDemand()) {
+      return cluster
+          .restartKey(mesh.name(), key)
+          .compose(tried -> stateOf(mesh, key))
+          .compose(KeysAndRuns::requireRunning)
+          .map(new JsonObject());
+    }
+    return stateOf(mesh, key)
+        .map(before -> before.status() != Status.NOT_EXIST && before.status() != Status.FAILED)
+        .compose(
+            ran -> cluster.restartKey(mesh.name(), key).map(JsonObject.of("was-running", ran)));
+  }
+
+  private Future<KeyState> stateOf(MeshRecord mesh, String key) {
+    return cluster
+        .keys(new KeyQuery(mesh.name(), Optional.of(key), Optional.empty()))
+        .map(found -> found.keys().get(0));
   }
 
   private static Future<Void> requireRunning(KeyState state) {

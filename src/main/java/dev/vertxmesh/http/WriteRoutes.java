@@ -153,14 +153,12 @@ record WriteRoutes(
         .compose(
             mesh ->
                 hasKeys(mesh)
-                    ? cluster
-                        .restartKey(mesh.name(), key)
-                        .compose(tried -> new KeysAndRuns(cluster).requireRunning(mesh, key))
+                    ? new KeysAndRuns(cluster).restart(mesh, key)
                     : Future.failedFuture(
                         Kind.BAD_REQUEST.because(
                             "'%s' has no keys, because it is not from perKey or onDemand"
                                 .formatted(name))))
-        .map(JsonObject.of("mesh", name, "key", key));
+        .map(result -> result.put("mesh", name).put("key", key));
   }
 
   private Future<JsonObject> receiveJar(RoutingContext request) {

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -26,10 +27,11 @@ public final class FrequentCauses {
   private final Map<String, Tally> byClass = new LinkedHashMap<>();
   private long total;
 
-  private record Tally(String example, long count, boolean varies) {
+  private record Tally(Cause cause, String example, long count, boolean varies) {
 
     Tally plus(Tally other) {
-      return new Tally(example, count + other.count, varies || !example.equals(other.example));
+      return new Tally(
+          cause, example, count + other.count, varies || !example.equals(other.example));
     }
 
     @Override
@@ -43,7 +45,7 @@ public final class FrequentCauses {
     String example =
         message.length() <= MAX_CHARACTERS ? message : message.substring(0, MAX_CHARACTERS) + "…";
     String text = withoutIds(example);
-    Tally tally = new Tally(example, count, false);
+    Tally tally = new Tally(cause, example, count, false);
     count(byText, text, tally);
     count(byClass, cause.thrown().map(Cause.ExceptionInfo::type).orElse(text), tally);
     total += count;
@@ -81,9 +83,9 @@ public final class FrequentCauses {
     return text.toString();
   }
 
-  /** One message of the most frequent cause; "" if none was added. */
-  public String example() {
-    return mostFrequent(byText).stream().findFirst().map(Tally::example).orElse("");
+  /** One failure with the most frequent cause; empty if none was added. */
+  public Optional<Cause> example() {
+    return mostFrequent(byText).stream().findFirst().map(Tally::cause);
   }
 
   /** As in "950 like 'no route to pump-7'; 50 with 'the disk is full'". */

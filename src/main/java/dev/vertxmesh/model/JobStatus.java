@@ -13,6 +13,7 @@ import java.util.Optional;
  *     late; empty while it is paused
  * @param lastRun the latest run that has started, and may still be running
  * @param stale whether the job has not answered, so that this is only what one JVM last knew
+ * @param problem why it runs no planned time although it is not paused: a clock was ahead
  */
 public record JobStatus(
     String job,
@@ -20,4 +21,5 @@ public record JobStatus(
     boolean paused,
     Optional<Instant> nextRun,
     Optional<RunReport> lastRun,
-    boolean stale) {}
+    boolean stale,
+    Optional<String> problem) {}

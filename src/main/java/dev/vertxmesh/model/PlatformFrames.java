@@ -13,8 +13,9 @@ public final class PlatformFrames {
       List.of(
           "java.", "io.netty.", "io.vertx.core.", "dev.vertxmesh.proc.intercept.SupervisedVertx");
 
+  /** After some calls, reflection continues with a generated class, which is in no module. */
   private static final List<String> SUPERVISION =
-      List.of("dev.vertxmesh.proc.", "dev.vertxmesh.platform.");
+      List.of("dev.vertxmesh.proc.", "dev.vertxmesh.platform.", "jdk.internal.reflect.");
 
   private PlatformFrames() {}
 

@@ -1,6 +1,7 @@
 package dev.vertxmesh.protocol;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.vertxmesh.model.Cause;
 import dev.vertxmesh.model.Checks;
 import dev.vertxmesh.model.Extent;
 import dev.vertxmesh.model.KeyMapping;
@@ -159,9 +160,11 @@ public final class ControllerMessages {
    * A time in which many ranks were down together.
    *
    * @param peak the most that were down at once
-   * @param cause an example of the most frequent one
+   * @param cause the message of the example
+   * @param example one of the most frequent cause
    */
-  public record PastOutage(Instant since, Instant until, int peak, String cause) {}
+  public record PastOutage(
+      Instant since, Instant until, int peak, String cause, Optional<Cause> example) {}
 
   /**
    * The reply to {@code get-incidents}.

@@ -94,10 +94,20 @@ public final class JvmMessages {
       List<Thrown> exceptions, List<RunReport> runs, Optional<Set<String>> withoutRouter) {}
 
   /**
-   * The exceptions from one place in the code, after which a verticle has continued.
+   * The exceptions of one verticle from one place in the code, after which it has continued.
    *
-   * @param time that of the latest one, whose rank, key and cause these are
+   * @param time that of the latest one, whose cause this is
+   * @param since the time of the first one
+   * @param total how many all verticles of the name have thrown there. A JVM of 0.11 has none, and
+   *     reports that number as the {@code count} of the latest verticle
    */
   public record Thrown(
-      String mesh, int rank, Optional<String> key, Instant time, long count, Cause cause) {}
+      String mesh,
+      int rank,
+      Optional<String> key,
+      Instant time,
+      long count,
+      Cause cause,
+      Optional<Instant> since,
+      Optional<Long> total) {}
 }

@@ -51,17 +51,17 @@ public record JobState(
     return new JobState(format, schedule, settled, next, paused, last, failed, Optional.of(time));
   }
 
-  public JobStatus status(String job) {
-    return status(job, schedule, false);
+  public JobStatus status(String job, Optional<String> problem) {
+    return status(job, schedule, false, problem);
   }
 
   /** The status from a copy of the state, which the job has not confirmed. */
   public JobStatus staleStatus(String job, String declaredSchedule) {
-    return status(job, schedule.isEmpty() ? declaredSchedule : schedule, true);
+    return status(job, schedule.isEmpty() ? declaredSchedule : schedule, true, Optional.empty());
   }
 
-  private JobStatus status(String job, String times, boolean stale) {
+  private JobStatus status(String job, String times, boolean stale, Optional<String> problem) {
     return new JobStatus(
-        job, times, paused, paused ? Optional.empty() : Optional.of(next), last, stale);
+        job, times, paused, paused ? Optional.empty() : Optional.of(next), last, stale, problem);
   }
 }

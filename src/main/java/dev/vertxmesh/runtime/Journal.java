@@ -1,18 +1,17 @@
 package dev.vertxmesh.runtime;
 
 import dev.vertxmesh.model.Cause;
-import dev.vertxmesh.model.PlatformFrames;
 import dev.vertxmesh.model.RunReport;
 import dev.vertxmesh.protocol.ErrorCode;
 import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
 import dev.vertxmesh.protocol.JvmMessages.History;
 import dev.vertxmesh.protocol.JvmMessages.JvmReport;
-import dev.vertxmesh.protocol.JvmMessages.Thrown;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -21,7 +20,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The latest exceptions and runs of an application's verticles in one Vert.x instance, which no
@@ -39,7 +40,7 @@ public final class Journal implements Shareable {
   private static final int RUNS_PER_REPORT = 1_000;
   private static final int EXCEPTIONS_PER_REPORT = 100;
 
-  private final Map<String, List<Thrown>> exceptions = new LinkedHashMap<>();
+  private final Map<String, RecentExceptions> exceptions = new LinkedHashMap<>();
   private final Map<String, List<RunReport>> runs = new LinkedHashMap<>();
   private final Map<String, Long> revisions = new HashMap<>();
   private final Set<String> withoutRouter = new LinkedHashSet<>();
@@ -55,38 +56,25 @@ public final class Journal implements Shareable {
         .computeIfAbsent("", absent -> new Journal());
   }
 
-  /** Records an exception. It replaces an earlier one from the same place, and counts it. */
+  /** Records an exception. It replaces an earlier one of that verticle from the same place. */
   public synchronized void onException(String mesh, int rank, Optional<String> key, Cause cause) {
-    List<Thrown> known = touch(exceptions, mesh);
-    Optional<Thrown> earlier =
-        known.stream().filter(other -> isSamePlace(other.cause(), cause)).findFirst();
-    earlier.ifPresent(known::remove);
-    long count = earlier.map(Thrown::count).orElse(0L) + 1;
-    append(known, new Thrown(mesh, rank, key, Instant.now(), count, cause), MAX_EXCEPTIONS);
-  }
-
-  private static boolean isSamePlace(Cause first, Cause second) {
-    Cause.ExceptionInfo one = first.thrown().orElseThrow();
-    Cause.ExceptionInfo other = second.thrown().orElseThrow();
-    return one.type().equals(other.type()) && ownFrames(one).equals(ownFrames(other));
-  }
-
-  /** The frames of Netty differ between the first request of a connection and later ones. */
-  private static List<String> ownFrames(Cause.ExceptionInfo thrown) {
-    return thrown.stack().stream().filter(frame -> !PlatformFrames.contains(frame)).toList();
+    touch(exceptions, mesh, () -> new RecentExceptions(mesh), MAX_NAMES)
+        .add(rank, key, cause, Instant.now());
   }
 
   /** See {@link History#withoutRouter}. */
   public synchronized void onRouterNotFound(String mesh) {
     withoutRouter.add(mesh);
-    limit(withoutRouter);
+    limit(withoutRouter, MAX_NAMES);
   }
 
   /** Records a run that has finished. One that is running is known from the status of its job. */
   public synchronized void onRun(RunReport run) {
     onChange(run.job());
     if (run.outcome() != RunReport.Outcome.RUNNING) {
-      append(touch(runs, run.job()), run, MAX_RUNS);
+      List<RunReport> known = touch(runs, run.job(), ArrayList::new, MAX_NAMES);
+      known.add(run);
+      limit(known, MAX_RUNS);
     }
   }
 
@@ -116,44 +104,48 @@ public final class Journal implements Shareable {
     withoutRouter.remove(mesh);
   }
 
-  private static <T> List<T> touch(Map<String, List<T>> byName, String name) {
-    List<T> known = Optional.ofNullable(byName.remove(name)).orElseGet(ArrayList::new);
-    byName.put(name, known);
-    limit(byName.keySet());
-    return known;
+  /** Makes an entry the last one of a map, and drops the first if there are too many. */
+  static <K, V> V touch(Map<K, V> oldestFirst, K key, Supplier<V> create, int max) {
+    V value = Optional.ofNullable(oldestFirst.remove(key)).orElseGet(create);
+    oldestFirst.put(key, value);
+    limit(oldestFirst.keySet(), max);
+    return value;
   }
 
-  private static void limit(Set<String> oldestFirst) {
-    if (oldestFirst.size() > MAX_NAMES) {
+  private static void limit(Collection<?> oldestFirst, int max) {
+    if (oldestFirst.size() > max) {
       oldestFirst.remove(oldestFirst.iterator().next());
     }
   }
 
-  private static <T> void append(List<T> known, T latest, int max) {
-    known.add(latest);
-    if (known.size() > max) {
-      known.remove(0);
-    }
-  }
-
   /**
-   * The history of the names that contain {@code filter}. The more there are, the shorter it is.
+   * The history of the names that contain {@code filter}, and the exceptions of that key. The more
+   * names there are, the shorter it is.
    */
   public synchronized History history(String filter) {
     return new History(
-        latest(exceptions, filter, EXCEPTIONS_PER_REPORT),
-        latest(runs, filter, RUNS_PER_REPORT),
+        latest(
+            exceptions,
+            filter,
+            EXCEPTIONS_PER_REPORT,
+            (known, share) -> known.select(filter, Math.min(share, MAX_EXCEPTIONS))),
+        latest(
+            runs,
+            filter,
+            RUNS_PER_REPORT,
+            (known, share) -> known.subList(Math.max(0, known.size() - share), known.size())),
         Optional.of(Set.copyOf(withoutRouter)));
   }
 
-  private static <T> List<T> latest(Map<String, List<T>> byName, String filter, int total) {
+  private static <H, T> List<T> latest(
+      Map<String, H> byName, String filter, int total, BiFunction<H, Integer, List<T>> select) {
     String wanted = filter.toLowerCase(Locale.ROOT);
     long matching = byName.keySet().stream().filter(name -> matches(name, wanted)).count();
     List<T> found = new ArrayList<>();
     byName.forEach(
         (name, known) -> {
           int share = matches(name, wanted) ? (int) Math.max(1, total / matching) : 1;
-          found.addAll(known.subList(Math.max(0, known.size() - share), known.size()));
+          found.addAll(select.apply(known, share));
         });
     return found;
   }

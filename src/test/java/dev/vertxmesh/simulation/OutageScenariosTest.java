@@ -9,10 +9,14 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.controller.event.EventPublisher;
 import dev.vertxmesh.model.Cause.DetectedBy;
 import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ControllerMessages.EventPage;
+import dev.vertxmesh.protocol.ControllerMessages.EventsQuery;
 import dev.vertxmesh.protocol.ControllerMessages.MeshQuery;
+import dev.vertxmesh.protocol.ControllerMessages.PastOutage;
 import dev.vertxmesh.protocol.MeshState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -116,6 +120,33 @@ class OutageScenariosTest extends Scenario {
 
     assertThat(lines()).anyMatch(line -> line.endsWith("and all but 2 are back"));
     assertThat(state().message()).doesNotContain("are down since");
+  }
+
+  private PastOutage pastOutage() {
+    EventsQuery query = new EventsQuery(devices.mesh, Optional.empty(), 1);
+    return world
+        .await(devices.request(Action.GET_EVENTS, query, EventPage.class))
+        .result()
+        .outage()
+        .orElseThrow();
+  }
+
+  @Test
+  void outagesBesideABrokenKeyEndWhenTheOthersAreBackAndStayApart() {
+    loseBroker();
+    world.run(Duration.ofSeconds(40));
+    devices.broken.retainAll(List.of("d1"));
+    world.run(Duration.ofSeconds(15));
+
+    PastOutage first = pastOutage();
+    assertThat(devices.serving()).hasSize(KEYS - 1);
+    assertThat(state().message()).doesNotContain("are down since");
+
+    loseBroker();
+    assertThat(pastOutage()).isEqualTo(first);
+    devices.broken.retainAll(List.of("d1"));
+    world.run(Duration.ofSeconds(15));
+    assertThat(pastOutage().since()).isAfter(first.until());
   }
 
   @Test

@@ -167,7 +167,11 @@ public final class JobRunner {
   }
 
   public Future<JobStatus> status() {
-    return started.future().map(done -> draft().state().status(name));
+    return started.future().map(done -> statusOf(draft()));
+  }
+
+  private JobStatus statusOf(JobDraft draft) {
+    return draft.state().status(name, draft.heldByClock().map(RunReport::message));
   }
 
   /** Completes once the change is stored. */
@@ -340,7 +344,7 @@ public final class JobRunner {
               afterHandover &= draft.reports().isEmpty();
               pauses.removeAll(applied);
               started.tryComplete();
-              applied.forEach(request -> request.stored().tryComplete(state.status(name)));
+              applied.forEach(request -> request.stored().tryComplete(statusOf(draft)));
               draft.reports().forEach(run -> instance.report(run, Optional.empty()));
               draft.claimed().ifPresent(claim -> instance.begin(() -> run(claim)));
               resume();

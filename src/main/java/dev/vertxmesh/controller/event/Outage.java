@@ -23,6 +23,9 @@ public final class Outage {
   /** The time until the first progress report. It doubles with each further one. */
   private static final long FIRST_REPORT = 5_000;
 
+  /** The last few ranks have causes of their own if none of them returns for this long. */
+  private static final long SETTLED = 5_000;
+
   private static final Cause BEFORE_FAILOVER =
       Cause.of(DetectedBy.POLL, "a cause from before the failover of the controller");
 
@@ -34,9 +37,17 @@ public final class Outage {
   private static final class Progress {
     private final long since;
     private long nextReport;
-    private int reported;
     private int peak;
-    private String cause = "";
+
+    /** The most frequent cause, and how many ranks were down when it was found. */
+    private Optional<Cause> example = Optional.empty();
+
+    private int downAtExample;
+
+    /** The fewest ranks that were missing since there were enough for an outage, and when. */
+    private int fewest = FrequentCauses.OUTAGE;
+
+    private long until;
 
     Progress(long since) {
       this.since = since;
@@ -55,6 +66,9 @@ public final class Outage {
 
   /** Called before the events of a plan are logged. */
   void beforeEvents() {
+    progress
+        .filter(this::isSettled)
+        .ifPresent(over -> end(over, "all but " + over.fewest + " are back"));
     if (progress.isEmpty() && mesh.phase() == Phase.RUNNING && down() >= FrequentCauses.OUTAGE) {
       progress = Optional.of(new Progress(mesh.now()));
       publisher.limitRankLines(true);
@@ -70,33 +84,58 @@ public final class Outage {
     return mesh.slots().count(Outage::isDown);
   }
 
+  private boolean isSettled(Progress outage) {
+    return outage.fewest < FrequentCauses.OUTAGE && mesh.now() - outage.until >= SETTLED;
+  }
+
   private void review(Progress outage) {
-    int down = down();
-    outage.peak = Math.max(outage.peak, down);
-    long elapsed = mesh.now() - outage.since;
     if (mesh.phase() != Phase.RUNNING) {
       progress = Optional.empty();
-    } else if (down == 0 && !mesh.slots().anyMatch(SlotState::isPending)) {
+      return;
+    }
+    int down = down();
+    outage.peak = Math.max(outage.peak, down);
+    // Counting the causes takes a pass over the ranks, so it is repeated only after a growth.
+    if (down > outage.downAtExample * 1.25) {
+      outage.example = causes().example();
+      outage.downAtExample = down;
+    }
+    int missing =
+        down >= FrequentCauses.OUTAGE
+            ? down
+            : mesh.slots().count(slot -> isDown(slot) || slot.isPending());
+    if (missing >= FrequentCauses.OUTAGE) {
+      outage.fewest = FrequentCauses.OUTAGE;
+    } else if (missing < outage.fewest) {
+      onRecovered(outage, missing);
+    }
+    if (missing == 0) {
       end(outage, mesh.desired().stopped().isEmpty() ? "all are back" : "the others are back");
     } else if (down > 0 && mesh.now() >= outage.nextReport) {
-      outage.nextReport = mesh.now() + Math.max(FIRST_REPORT, elapsed);
-      if (down < FrequentCauses.OUTAGE && down == outage.reported) {
-        end(outage, "all but " + down + " are back");
-      } else {
-        FrequentCauses causes = causes();
-        outage.cause = down >= FrequentCauses.OUTAGE ? causes.example() : outage.cause;
-        publisher.logOutage(Level.WARN, "outage: " + describe(outage, causes));
-      }
-      outage.reported = down;
+      outage.nextReport = mesh.now() + Math.max(FIRST_REPORT, mesh.now() - outage.since);
+      publisher.logOutage(Level.WARN, "outage: " + describe(outage, causes()));
     }
+  }
+
+  /** The outage has ended now, unless further ranks return soon. */
+  private void onRecovered(Progress outage, int missing) {
+    outage.fewest = missing;
+    outage.until = mesh.now();
+    Instant now = Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis());
+    past =
+        Optional.of(
+            new PastOutage(
+                now.minusMillis(outage.until - outage.since),
+                now,
+                outage.peak,
+                outage.example.map(Cause::message).orElse(""),
+                outage.example));
   }
 
   private void end(Progress outage, String result) {
     progress = Optional.empty();
     publisher.limitRankLines(false);
-    Duration length = Duration.ofMillis(mesh.now() - outage.since);
-    Instant now = Instant.ofEpochMilli(mesh.scope().scheduler().epochMillis());
-    past = Optional.of(new PastOutage(now.minus(length), now, outage.peak, outage.cause));
+    Duration length = Duration.ofMillis(outage.until - outage.since);
     publisher.logOutage(
         Level.INFO,
         "the outage is over after %s: up to %s %s were down, and %s"
@@ -105,7 +144,9 @@ public final class Outage {
 
   /** How many ranks are down, since when and why; empty unless there is an outage. */
   public Optional<String> describe() {
-    return progress.filter(any -> down() > 0).map(outage -> describe(outage, causes()));
+    return progress
+        .filter(outage -> !isSettled(outage) && down() > 0)
+        .map(outage -> describe(outage, causes()));
   }
 
   /** The latest outage that has ended. */

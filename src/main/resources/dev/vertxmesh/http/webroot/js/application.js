@@ -21,7 +21,7 @@ const LOST_MILLISECONDS = 3_000;
 const LOGIN_PAUSES = { shortest: 3_000, focused: 10_000, unfocused: 300_000 };
 
 const root = document.getElementById("page");
-const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", loggedOut: false, retrying: false, notices: new Map() };
+const shown = { theme: initialTheme(), filter: "", application: undefined, failure: "", loggedOut: false, retrying: false, notices: new Map(), busy: new Set() };
 let answers = [];
 let heardAt = Date.now();
 let askedAt = 0;
@@ -35,20 +35,26 @@ const actions = {
     change({ theme: shown.theme === "dark" ? "light" : "dark" });
     applyTheme(shown.theme, true);
   },
-  press: (click, name, action) => {
+  /** A button waits for its own action, and for no other. */
+  press: async (click, name, id, action) => {
     const missed = missesItsButton(click);
-    if (shown.notices.get(name)?.busy) {
+    if (shown.busy.has(id)) {
       return;
     }
-    return missed ? notify(name, { text: "Nothing was done, because this button has just moved under the pointer." }) : action();
+    shown.busy.add(id);
+    await (missed ? notify(name, { text: "Nothing was done, because this button has just moved under the pointer." }) : action());
+    shown.busy.delete(id);
+    change({});
   },
   job: (name, verb) =>
     act(name, verb, api.commandJob(name, verb), ({ outcome }) => (outcome ? { text: `Triggered run: ${outcome.replace("-", " ")}`, failed: outcome !== "succeeded" } : {})),
-  restart: (name, mesh) =>
-    confirm(`Restart ${name}?`) && act(name, "restart", api.restart(mesh), ({ away }) => (away ? { text: "It did not run again in time.", failed: true } : { text: "Restarted." })),
-  restartKey: (name, mesh, key, isEntity, isRunning) =>
-    (!isRunning || confirm(`Restart ${visible(key)}, which is running?`)) &&
-    act(name, "restart", api.restartKey(mesh, key), () => ({ text: isEntity ? "It has stopped, and starts at its next call." : "The key was restarted." })),
+  restart: (name, mesh, what) =>
+    confirm(`Restart ${what}?`) && act(name, "restart", api.restart(mesh), ({ away }) => (away ? { text: "It did not run again in time.", failed: true } : { text: "Restarted." })),
+  restartKey: (name, mesh, key, isRunning) =>
+    (!isRunning || confirm(`Restart ${visible(key)}, which is running?`)) && act(name, "restart", api.restartKey(mesh, key), () => ({ text: "The key was restarted." })),
+  stopEntity: (name, mesh, id, isRunning) =>
+    (!isRunning || confirm(`Stop ${visible(id)} until its next call?`)) &&
+    act(name, "stop", api.restartKey(mesh, id), (answer) => ({ text: `${visible(id)} ${answer["was-running"] === false ? "was not running" : "stops until its next call"}.` })),
   retry: (name, stored) => act(name, "retry", api.commandCall(stored.call, "retry"), () => ({ text: `The ${callText(stored)} is due now.` })),
   discard: (name, stored) =>
     confirm(`Discard the ${callText(stored)}? It will never run, and what its sender has stored stays.`) &&
@@ -56,13 +62,13 @@ const actions = {
 };
 
 function notify(name, notice) {
-  shown.notices.set(name, { ...notice, time: Date.now() });
+  shown.notices.set(name, { ...notice, time: Date.now(), filter: shown.filter });
   change({});
 }
 
 /** Shows the outcome of an action on the card of that name. */
 async function act(name, verb, request, outcome) {
-  notify(name, { text: `${verb} …`, busy: true });
+  notify(name, { text: `${verb} …` });
   try {
     notify(name, outcome(await request));
   } catch (problem) {

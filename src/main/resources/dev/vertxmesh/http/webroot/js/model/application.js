@@ -9,7 +9,7 @@ const RECENT_MILLISECONDS = 5 * 60_000;
 const OVERDUE_MILLISECONDS = 60_000;
 /** From the worst to the best. */
 const LEVELS = ["failure", "unknown", "trouble", "well"];
-const EVENT_LOOP = /^(io\.netty\.|io\.vertx\.|dev\.vertxmesh\.|java\.base\/)/;
+const EVENT_LOOP = /^(io\.netty\.|io\.vertx\.|dev\.vertxmesh\.|java\.base\/|jdk\.internal\.)/;
 const UNDER_WAY = ["initializing", "stopping", "not-exist", "waiting"];
 /** The events that are failures, and their verbs. */
 const FAILED = { failed: "failed", "not-replaced": "could not be replaced" };
@@ -84,18 +84,22 @@ function card(parts, now) {
     ...ended.map(({ time, jvm, cause }) => ({ level: "trouble", text: `an outage${jvm ? ` in ${jvm}` : ""} ended ${when(time, now)}, ${cause}` })),
     ...(current.some(({ level }) => level === "failure") ? [] : recent(first, later, now)),
   ].map((finding) => ({ ...finding, subject: first.name }));
+  // Any text is an id, so one without a verticle is no match.
+  const exists = ({ status }) => !first.entities || status !== "not-exist";
+  const routerNotFound = parts.some((part) => part["router-not-found"]);
   return {
     ...first,
     parts,
-    keys: first.call === "perKey" || first.entities ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))) : undefined,
+    keys: first.call === "perKey" || first.entities ? parts.flatMap(({ keys, mesh }) => (keys ?? []).map((key) => ({ ...key, mesh }))).filter(exists) : undefined,
     matches: parts.some(({ matches }) => matches !== undefined) ? parts.reduce((total, { matches = 0 }) => total + matches, 0) : undefined,
     searchFailure: parts.find((part) => part["search-failure"])?.["search-failure"],
-    routerNotFound: parts.some((part) => part["router-not-found"]),
+    routerNotFound,
     underWay: parts.some(isUnderWay),
-    exceptions,
+    // By their first times, so that one which recurs keeps its place.
+    exceptions: [...exceptions].sort(by(({ since, time }) => -Date.parse(since ?? time))),
     events,
     findings,
-    level: worst(findings),
+    level: routerNotFound && !findings.length ? "unknown" : worst(findings),
     places: parts.flatMap(({ places }) => places ?? []).map((place) => (first.entities ? { ...place, running: first.entities.jvms[place.jvm] } : place)),
     running: known ? sum("running") : undefined,
     size: known ? sum("size") : undefined,
@@ -108,10 +112,7 @@ const when = (time, now) => ago(time, now).replace(/^now$/, "just now");
 
 /** The end of the latest outage, as an event. */
 function outageEnd(part) {
-  const { since, until, peak, cause: frequent } = part["past-outage"];
-  const last = part["last-failure"];
-  // The last failure is complete, with its root cause, but a flood of events may have displaced it.
-  const cause = last && Date.parse(last.time) <= Date.parse(until) ? last.cause : frequent;
+  const { since, until, peak, cause } = part["past-outage"];
   const length = duration(Date.parse(until) - Date.parse(since)).replace(/^now$/, "less than a second");
   return { time: until, event: "outage-ended", jvm: part.jvm, keys: [], cause: `after ${length}: up to ${plural(peak, unitOf(part))} were down, with failures like ${cause}` };
 }
@@ -132,7 +133,8 @@ function problemsOf(part) {
   const who = ({ key, ranks }) => (key !== undefined ? `key ${visible(key)}: ` : part.size > 1 ? `${part.entities ? "shard" : "rank"} ${ranks}: ` : "");
   const problems = part.problems ?? [];
   const further = part.call === "perKey" && !part.unknown ? part.size - part.running - problems.filter(({ key }) => key !== undefined).length : 0;
-  const run = part.runs?.find(({ outcome }) => outcome !== "running");
+  const finished = (part.runs ?? []).filter(({ outcome }) => outcome !== "running");
+  const run = finished.find(({ outcome }) => outcome !== "skipped");
   return [
     part.unknown && { level: "unknown", text: `unknown${where}: ${part.unknown}` },
     part.job?.stale && !part.unknown && { level: "unknown", text: "unknown: the job does not answer" },
@@ -142,6 +144,8 @@ function problemsOf(part) {
     ...problems.filter(({ key }, index) => !part.outage || key === undefined || index === 0).map((problem) => finding(who(problem), problem)),
     further > 0 && !part.outage && { level: "trouble", text: `${plural(further, "further key")} not running` },
     run && run.outcome !== "succeeded" && { level: "failure", text: `last run ${run.outcome.replace("-", " ")}: ${causeOfRun(run, part.exceptions)}` },
+    part.job?.problem && { level: "failure", text: part.job.problem },
+    !part.job?.problem && finished[0]?.outcome === "skipped" && { level: "trouble", text: `times were skipped: ${finished[0].message}` },
     part.job?.paused && { level: "trouble", text: "paused" },
   ].filter(Boolean);
 }
@@ -163,8 +167,9 @@ export function callText({ id, label, method }) {
 }
 
 /** The message of a run is short, and has no root cause. The JVM of the run may still know its exception. */
-function causeOfRun({ outcome, message }, [latest]) {
-  if (outcome !== "failed" || !latest?.cause.includes(message)) {
+function causeOfRun({ outcome, message }, exceptions) {
+  const latest = exceptions.find(({ cause }) => cause.includes(message));
+  if (outcome !== "failed" || !latest) {
     return message;
   }
   return [latest.thrown, ...latest.thrown.causes.slice(-1)].map(title).join("; caused by ");
@@ -178,10 +183,20 @@ function recent(first, rows, now) {
   if (first.call === "schedule" || !latest || !isRecent(latest.time, now)) {
     return [];
   }
-  const { event, count, keys, time, cause } = latest;
+  const { event, count, total, keys, time, cause } = latest;
   const key = keys.length ? `key ${visible(keys[0])} ` : "";
-  const several = event ? `${plural(count, unitOf(first))} ${FAILED[event]}, last ` : `threw ${number(count)} times, last ${key && `in ${key}`}`;
-  return [{ level: "trouble", text: `${count > 1 ? several : `${key}${FAILED[event] ?? "threw"} `}${when(time, now)}: ${cause}` }];
+  const finding = (what, others = "") => [{ level: "trouble", text: `${what}${when(time, now)}${others}: ${cause}` }];
+  const threw = (times) => (times > 1 ? `threw ${number(times)} times, last ` : "threw ");
+  if (event) {
+    return finding(count > 1 ? `${plural(count, unitOf(first))} ${FAILED[event]}, last ` : `${key}${FAILED[event]} `);
+  }
+  if (!key) {
+    return finding(threw(total ?? count));
+  }
+  // A JVM of 0.11 has no total, because it counts all keys together.
+  return total === undefined && count > 1
+    ? finding(`${threw(count)}in ${key}`)
+    : finding(`${key}${threw(count)}`, total > count ? ` (other keys: ${plural(total - count, "time")})` : "");
 }
 
 export function statusText(status) {

@@ -102,9 +102,16 @@ function jvmCard({ jvm, pid, version, role, reason, arbiter, network, runs, leve
   `;
 }
 
+/** A card stays with the outcome of its action, even if that has removed the match. */
+function isFound({ name, keys, searchFailure, exceptions, "stored-calls": stored }, { filter, notices }) {
+  const wanted = filter.trim();
+  const concernsId = exceptions.some((row) => row.keys.includes(wanted)) || stored?.calls?.some(({ id }) => id === wanted);
+  return name.toLowerCase().includes(wanted.toLowerCase()) || keys?.length || searchFailure || concernsId || notices.get(name)?.filter === filter;
+}
+
 function cards(shown) {
   const { application, filter, actions } = shown;
-  const found = application.cards.filter(({ name, keys, searchFailure }) => name.toLowerCase().includes(filter.trim().toLowerCase()) || keys?.length || searchFailure);
+  const found = application.cards.filter((each) => isFound(each, shown));
   return html`
     <section aria-labelledby="calls-title">
       <div class="bar">
@@ -112,7 +119,7 @@ function cards(shown) {
         <input id="filter" type="search" placeholder="Find a name, a key or an id" aria-label="Find a name, a key or an id" autocomplete="off" maxlength="256"
           .value=${filter} @input=${(event) => actions.filter(event.target.value)}>
       </div>
-      ${filter.trim() && !found.length ? html`<p class="empty">No name or key matches.</p>` : nothing}
+      ${filter.trim() && !found.length ? html`<p class="empty">No name or key matches.${application.cards.some(({ entities }) => entities) ? " No entity with this id is active." : ""}</p>` : nothing}
       <div class="cards">${repeat(found, ({ name, call }) => `${name} ${call}`, (each) => card(each, shown))}</div>
     </section>
   `;
@@ -140,9 +147,9 @@ function card(each, shown) {
 }
 
 /** A busy button is not `disabled`, which would take the focus from it. */
-function actionButton({ notices, actions }, name, text, action, label) {
-  const busy = Boolean(notices.get(name)?.busy);
-  return html`<button type="button" aria-label=${label ?? nothing} aria-disabled=${busy} @click=${(click) => actions.press(click, name, action)}>${text}</button>`;
+function actionButton({ busy, actions }, name, text, action, label) {
+  const id = `${name} ${label ?? text}`;
+  return html`<button type="button" aria-label=${label ?? nothing} aria-disabled=${busy.has(id)} @click=${(click) => actions.press(click, name, id, action)}>${text}</button>`;
 }
 
 function buttons({ name, call, job, parts }, shown) {
@@ -152,9 +159,12 @@ function buttons({ name, call, job, parts }, shown) {
     const verb = job?.paused ? "resume" : "pause";
     return html`<p class="actions">${button("Trigger", () => actions.job(name, "trigger"))}${button(job?.paused ? "Resume" : "Pause", () => actions.job(name, verb))}</p>`;
   }
+  if (call === "onDemand") {
+    return html`<p class="actions">${button("Restart all shards", () => actions.restart(name, parts[0].mesh, `all shards of ${name}, which stops all its entities`))}</p>`;
+  }
   return call === "perKey"
     ? nothing
-    : html`<p class="actions">${repeat(parts, ({ mesh }) => mesh, ({ mesh, jvm }) => button(parts.length > 1 ? `Restart in ${jvm}` : "Restart", () => actions.restart(name, mesh)))}</p>`;
+    : html`<p class="actions">${repeat(parts, ({ mesh }) => mesh, ({ mesh, jvm }) => button(parts.length > 1 ? `Restart in ${jvm}` : "Restart", () => actions.restart(name, mesh, name)))}</p>`;
 }
 
 function job({ job, runs }, { application: { now } }) {
@@ -237,18 +247,22 @@ function keys({ name, keys, size, matches, entities, searchFailure }, shown) {
 
 function keyRow({ key, mesh, status, jvm, cause }, name, isEntity, shown) {
   const well = status === "running" || (isEntity && status !== "failed");
-  const restart = () => shown.actions.restartKey(name, mesh, key, isEntity, status === "running");
+  const [verb, action] = isEntity ? ["Stop", shown.actions.stopEntity] : ["Restart", shown.actions.restartKey];
   return html`<tbody class=${well ? "" : "failure"}>
     <tr>
-      <td class="wide key">${visible(key) || '""'}</td><td>${isEntity && status === "not-exist" ? "asleep" : statusText(status)}</td><td class="quiet">${jvm}</td>
-      ${shown.application.actions ? html`<td>${actionButton(shown, name, "Restart", restart, `Restart key ${key}`)}</td>` : nothing}
+      <td class="wide key">${visible(key) || '""'}</td><td>${statusText(status)}</td><td class="quiet">${jvm}</td>
+      ${shown.application.actions ? html`<td>${actionButton(shown, name, verb, () => action(name, mesh, key, status === "running"), `${verb} ${isEntity ? "id" : "key"} ${key}`)}</td>` : nothing}
     </tr>
     ${well ? nothing : causeRow(cause)}
   </tbody>`;
 }
 
-function exceptions({ exceptions, parts: [{ size }] }, { application: { now } }) {
-  return history("exceptions", "recent exception", exceptions, true, (row) => entry(row, `${row.count > 1 ? `${number(row.count)} times, last ` : ""}in ${row.jvm}`, size, now));
+function exceptions({ exceptions, parts: [{ size }] }, { application: { now }, filter }) {
+  const isWanted = ({ keys }) => keys.includes(filter.trim());
+  const rows = [...exceptions.filter(isWanted), ...exceptions.filter((row) => !isWanted(row))];
+  const times = ({ count }) => (count > 1 ? `${number(count)} times, last ` : "");
+  const others = ({ count, total }) => (total > count ? ` · ${plural(total - count, "more time")} in other verticles` : "");
+  return history("exceptions", "recent exception", rows, true, (row) => entry(row, `${times(row)}in ${row.jvm}${others(row)}`, size, now));
 }
 
 function events({ events, parts: [{ size }] }, { application: { now } }) {
@@ -260,7 +274,7 @@ function events({ events, parts: [{ size }] }, { application: { now } }) {
 
 function history(kind, noun, rows, open, row, summary = "") {
   return rows.length
-    ? html`<details class=${kind} ?open=${open}><summary>${plural(rows.length, noun)}${summary}</summary><div class="rows">${rows.map(row)}</div></details>`
+    ? html`<details class=${kind} ?open=${open}><summary>${plural(rows.length, noun)}${summary}</summary><div class="rows">${repeat(rows, (each, index) => (each.since ? `${each.jvm} ${each.since} ${each.ranks} ${each.keys}` : index), row)}</div></details>`
     : nothing;
 }
 

@@ -11,15 +11,18 @@ let lastButton;
 document.addEventListener("pointerdown", () => (lastButton = undefined));
 
 // After these, the operator has chosen what is under the pointer.
-for (const type of ["input", "wheel", "touchmove"]) {
+for (const type of ["input", "wheel", "touchmove", "keydown"]) {
   document.addEventListener(type, () => (previous = undefined), { passive: true });
 }
 
-/** Whether a click repeats the previous one, but hits another button. A click by keyboard has no place. */
-export function missesItsButton({ detail, pageX, pageY, timeStamp, currentTarget }) {
-  const repeats = detail > 0 && previous && timeStamp - previous.timeStamp < REPEAT_MILLISECONDS && Math.hypot(pageX - previous.pageX, pageY - previous.pageY) <= REPEAT_PIXELS;
+/**
+ * Whether a click repeats the previous one, but hits another button. Its place is that on the screen, because the
+ * browser scrolls when the text above changes. A click by keyboard has no place.
+ */
+export function missesItsButton({ detail, clientX, clientY, timeStamp, currentTarget }) {
+  const repeats = detail > 0 && previous && timeStamp - previous.timeStamp < REPEAT_MILLISECONDS && Math.hypot(clientX - previous.clientX, clientY - previous.clientY) <= REPEAT_PIXELS;
   const button = repeats ? previous.button : currentTarget;
-  previous = { pageX, pageY, timeStamp, button };
+  previous = { clientX, clientY, timeStamp, button };
   return button !== currentTarget;
 }
 
