@@ -14,6 +14,7 @@ import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.ProcMesh;
 import dev.vertxmesh.ScheduledJob;
+import dev.vertxmesh.arbiter.Arbiter;
 import dev.vertxmesh.http.ApiServer;
 import dev.vertxmesh.metrics.MeshMetrics;
 import dev.vertxmesh.model.Status;
@@ -22,6 +23,8 @@ import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.proc.ProcAgent;
 import dev.vertxmesh.registry.MeshRecord;
 import dev.vertxmesh.runtime.quorum.NodeQuorum;
+import dev.vertxmesh.store.EntityState;
+import dev.vertxmesh.store.EntityStore;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.DeploymentOptions;
@@ -38,6 +41,9 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,7 +100,12 @@ class OwnVerticlesCommandIT {
 
   @AfterEach
   void leave() {
-    nodes.forEach(node -> get(ClusteredVertx.leave(node, Duration.ofSeconds(30))));
+    nodes.forEach(
+        node ->
+            get(
+                node.isClustered()
+                    ? ClusteredVertx.leave(node, Duration.ofSeconds(30))
+                    : node.close()));
   }
 
   private void startAdmin() throws IOException {
@@ -315,6 +326,79 @@ class OwnVerticlesCommandIT {
     assertThat(metrics.find("vertx.mesh.entities.active").gauge()).isNull();
     get(alpha.onDemand("carts", id -> new CartVerticle()).compose(EntityMesh::running));
     assertThat(mesh(true, "ask carts --key ada --method add [1]")).isEqualTo("1\n");
+  }
+
+  record Items(int count) {}
+
+  interface Stock {
+    Future<Void> reserve(int quantity);
+  }
+
+  /** Sends a negative quantity to a method that it lacks. */
+  private static final class DurableCart extends VerticleBase implements Cart {
+    private final EntityState<Items> state;
+
+    DurableCart(EntityState<Items> state) {
+      this.state = state;
+    }
+
+    @Override
+    public Future<?> start() {
+      return MeshContext.of(context).serve(Cart.class, this);
+    }
+
+    @Override
+    public Future<Integer> add(int quantity) {
+      int count = state.get().map(Items::count).orElse(0) + quantity;
+      state.set(new Items(count));
+      return quantity < 0
+          ? state.send("carts", Stock.class, "bob").reserve(quantity).map(count)
+          : Future.succeededFuture(count);
+    }
+  }
+
+  @Test
+  void singleJvmServesDurableEntitiesThroughTheCommandAndJson() throws IOException {
+    nodes.add(Vertx.vertx());
+    MeshOptions options = new MeshOptions().arbiter(Arbiter.alone()).store(EntityStore.inMemory());
+    assertDurableCartsWork(Mesh.create(nodes.get(0), options));
+  }
+
+  private void assertDurableCartsWork(Mesh mesh) throws IOException {
+    get(mesh.onDemand("carts", Items.class, DurableCart::new).compose(EntityMesh::running));
+    startAdmin();
+
+    assertCallsReachCarts();
+    assertThat(mesh(true, "restart carts --key ada")).contains("key 'ada'");
+    assertThat(mesh(true, "restart carts --key adda")).contains("was not running");
+    JsonObject add = JsonObject.of("key", "ada", "method", "add", "body", JsonArray.of(-1));
+    assertThat(requestOfCarts("ask-key", add).getInteger("body")).isEqualTo(4);
+
+    eventually(() -> assertThat(carts().encode()).contains("has no method 'reserve'"));
+    assertThat(carts().getJsonObject("writes").getInteger("stored")).isEqualTo(4);
+    JsonArray calls = carts().getJsonObject("stored-calls").getJsonArray("calls");
+    String discard = "stored-calls/" + calls.getJsonObject(0).getString("call") + "/discard";
+    assertThat(post(discard, "wrong")).isEqualTo(401);
+    assertThat(post(discard, TOKEN)).isEqualTo(200);
+    assertThat(post(discard, TOKEN)).isEqualTo(404);
+    eventually(() -> assertThat(carts().encode()).contains("\"failing\":0"));
+  }
+
+  private JsonObject carts() throws IOException {
+    return read("application").getJsonArray("calls").getJsonObject(0);
+  }
+
+  private int post(String path, String token) {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(admin.url().orElseThrow()).resolve("/api/v1/" + path))
+            .version(HttpClient.Version.HTTP_1_1)
+            .header("Authorization", "Bearer " + token)
+            .POST(HttpRequest.BodyPublishers.noBody())
+            .build();
+    return HttpClient.newHttpClient()
+        .sendAsync(request, HttpResponse.BodyHandlers.discarding())
+        .join()
+        .statusCode();
   }
 
   private JsonObject requestOfCarts(String action, JsonObject body) {

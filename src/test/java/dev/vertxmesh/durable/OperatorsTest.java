@@ -10,6 +10,16 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.vertxmesh.http.MeshRouter;
 import dev.vertxmesh.http.MeshRouterOptions;
 import dev.vertxmesh.metrics.MeshMetrics;
+import dev.vertxmesh.protocol.Action;
+import dev.vertxmesh.protocol.ActionConsumer.Ack;
+import dev.vertxmesh.protocol.EventBusClient;
+import dev.vertxmesh.protocol.JvmMessages.DescribeJvm;
+import dev.vertxmesh.protocol.JvmMessages.JvmReport;
+import dev.vertxmesh.protocol.StoreMessages.FailingCalls;
+import dev.vertxmesh.protocol.StoreMessages.ListFailingCalls;
+import dev.vertxmesh.protocol.StoreMessages.ResolveCall;
+import dev.vertxmesh.protocol.StoreMessages.StoreReport;
+import dev.vertxmesh.registry.Registry;
 import dev.vertxmesh.store.StoreSession.Verdict;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -213,6 +223,39 @@ class OperatorsTest extends Notebooks {
     assertThat(command(ink.getString("call"), "retry")).isEqualTo(200);
     advance(Duration.ZERO);
     assertThat(linesOf("<b>")).containsExactly("secret 1");
+  }
+
+  @Test
+  void procAgentAnswersThePageOfAnotherJvm() {
+    scripts.put("fails", book -> Future.failedFuture("out of ink"));
+    turn("a", book -> book.to("b").add("fails")).await();
+    advance(Duration.ZERO);
+
+    StoreReport report =
+        ask(Action.DESCRIBE_JVM, new DescribeJvm(""), JvmReport.class)
+            .stores()
+            .orElseThrow()
+            .get(0);
+    FailingCalls listed =
+        ask(
+            Action.LIST_FAILING_CALLS,
+            new ListFailingCalls(report.store(), NAME),
+            FailingCalls.class);
+    ask(
+        Action.RESOLVE_CALL,
+        new ResolveCall(report.store(), listed.calls().get(0).number(), true),
+        Ack.class);
+
+    assertThat(report.writes().get(NAME).stored()).isOne();
+    assertThat(report.backlogOf(NAME)).isPresent();
+    assertThat(failing()).isEmpty();
+  }
+
+  private <T> T ask(Action action, Object message, Class<T> reply) {
+    String agent = Registry.of(vertx).procs().list().await().get(0).address();
+    return new EventBusClient(vertx)
+        .ask(agent, action, message, reply, Duration.ofMinutes(1))
+        .await();
   }
 
   private static List<String> audited(Runnable commands) {
