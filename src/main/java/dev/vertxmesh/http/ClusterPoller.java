@@ -43,7 +43,7 @@ final class ClusterPoller {
   private final MeshDetails details;
   private final Changes changes;
   private final Map<String, WatchedMesh> watched = new HashMap<>();
-  private Map<String, JsonObject> hosts = Map.of();
+  private Map<String, JsonObject> hosts = new HashMap<>();
   private Map<String, JsonObject> procs = Map.of();
   private Map<String, Usage> usage = Map.of();
   private Map<String, MeshRecord> meshes = Map.of();
@@ -84,6 +84,18 @@ final class ClusterPoller {
               initial = false;
               return Future.succeededFuture();
             });
+  }
+
+  /**
+   * Reports each host and mesh with its next poll, even if it has not changed. A new client may
+   * read a state that begins and ends between two polls, and would keep it.
+   */
+  void reportAgain() {
+    hosts.replaceAll((name, known) -> new JsonObject());
+    watched
+        .values()
+        .forEach(
+            mesh -> mesh.lastDescription = mesh.lastDescription.map(known -> new JsonObject()));
   }
 
   void end() {
@@ -250,7 +262,8 @@ final class ClusterPoller {
       answeredAt = polls;
       if (pastIsKnown && lastDescription.isEmpty()) {
         state.failures().forEach(event -> reported.add(key(event)));
-      } else if (!closed && !lastDescription.equals(Optional.of(now))) {
+      }
+      if (!closed && !lastDescription.equals(Optional.of(now))) {
         changes.onChange("mesh", mesh.name(), now);
       }
       lastDescription = Optional.of(now);

@@ -66,6 +66,7 @@ final class EventStream {
               response.send(SseResponse.event("hello", hello().encode()));
               if (beats) {
                 response.send(heartbeat());
+                poller.ifPresent(ClusterPoller::reportAgain);
               }
             })
         .onFailure(response::fail);

@@ -73,6 +73,18 @@ final class EventStreamTest {
   }
 
   @Test
+  @DisplayName("a page gets each host and mesh once, although they have not changed")
+  void baseline() {
+    Listening listening = api.listen("/api/v1/events?heartbeat=true");
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(String.join("", listening.frames()))
+                    .contains("event: host\n", "event: mesh\n"));
+  }
+
+  @Test
   @DisplayName("a stream can be limited to one mesh")
   void oneMesh() {
     Listening listening = api.listen("/api/v1/events?mesh=scores");
