@@ -161,6 +161,68 @@ test("an exception stays open while it recurs, and links to a log that is on std
   await visible('#log pre:text-is("(empty)")');
 });
 
+test("a version on trial has its own number and fault, beside the unhealthy replica of another", async () => {
+  const cluster = new MockServices();
+  const billing = cluster.meshes.at(-1);
+  cluster.procs.push({ ...cluster.procs.at(-1), proc: "billing-procs.1.e1.2", incarnation: 2 });
+  billing.places[1].agent = "billing-procs.1.e1.2";
+  billing.roll = { "under-way": true, message: "replica 1 is on trial" };
+  billing.throwing = [{ proc: "billing-procs.1.e1.2", cause: "no supplier" }];
+  const rollbacks = [2, 3, 4, 5].map((number) => cluster.version(number, "billing.jar", 9, "rolled back"));
+  Object.assign(billing.desired, { version: 6, unhealthy: [{ ranks: "0", reason: "503" }] });
+  billing.desired.versions.push(...rollbacks, cluster.version(6, "billing.jar", 0, "rolling"));
+  await open(cluster, "#/service/billing");
+
+  const rows = await page.locator("#replicas tbody tr").allInnerTexts();
+  assert.deepEqual(rows.map((row) => /^(\d)\s+\S+ (\w+)[^]*?\s(v\d)/.exec(row).slice(1).join(" ")), ["0 unhealthy v1", "1 throwing v6", "1 previous v1"]);
+  assert.deepEqual(await page.locator("#versions li:visible b").allInnerTexts(), ["v6", "v5", "v4", "v3", "v1"]);
+});
+
+test("a replica that does not exist has no log, and a stopped service cannot be scaled", async () => {
+  await open(new MockServices(), "#/service/billing/replica/99");
+  await visible('#no-replica:has-text("billing has no replica 99")');
+  assert.equal(await page.locator("#log").count(), 0);
+
+  const billing = meshOf("billing-procs");
+  server.cluster.procs.filter(({ mesh }) => mesh === billing.mesh).forEach(({ proc }) => server.tell("proc-gone", { proc }));
+  server.tell("mesh", { ...billing, status: "ended", desired: { ...billing.desired, ranks: 0 } });
+  await visible('#replicas:has-text("mesh deploy")');
+});
+
+for (const isMissed of [false, true]) {
+  test(`a mesh does not have the events of an earlier one of its name, ${isMissed ? "after a lost stream" : "in the stream"}`, async () => {
+    const cluster = new MockServices();
+    cluster.meshes.at(-1).events = [event(cluster.ago(5), "billing-procs", "0", "failed", "", "the disk is full")];
+    await open(cluster);
+    await visible('.events li:has-text("the disk is full")');
+
+    Object.assign(meshOf("billing-procs"), { started: cluster.ago(1), events: [] });
+    isMissed ? server.cutStreams() : server.tell("mesh", meshOf("billing-procs"));
+
+    await page.waitForSelector('.events li:has-text("the disk is full")', { state: "detached" });
+    await visible('.events li:has-text("shop replica 2 failed")');
+  });
+}
+
+test("a tab that was hidden dates a loss by its last answer, although its timers were slow", async () => {
+  const setHidden = (hidden) =>
+    page.evaluate((value) => Object.defineProperty(document, "hidden", { value, configurable: true }).dispatchEvent(new Event("visibilitychange")), hidden);
+  await open(new MockCluster());
+  await setHidden(true);
+  server.ignored = /v1\/cluster/;
+  await skip(60 * 60_000);
+  await page.waitForSelector("#touch.lost");
+  server.ignored = /^$/;
+  await skip(SILENCE_MILLISECONDS);
+  await visible("#touch.returned, #touch.live");
+
+  server.mute = true;
+  await setHidden(false);
+  await skip(SILENCE_MILLISECONDS);
+  await visible("#touch-banner.lost");
+  assert.doesNotMatch(await text("#touch-banner"), /\d h\b/);
+});
+
 for (const link of ["replica/1", "log/shop-procs.2.e0"]) {
   test(`the link ${link} shows that log on a phone`, async () => {
     await page.setViewportSize(PHONE);

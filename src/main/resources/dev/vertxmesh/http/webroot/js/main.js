@@ -120,7 +120,7 @@ function paint() {
   const service = services.find(({ name }) => name === route.service);
   const inView = services.filter((each) => !each.stopped && (route.kind !== "service" || each === service));
   traffic.want(inView.map(({ name }) => name), Math.max(TRAFFIC_MINUTES, (service && shown.minutes) ?? 0));
-  reader.showProc(route.log ?? (service?.replicas[route.rank] ?? service?.replicas[0])?.proc, !route.log);
+  reader.showProc(route.log ?? service?.replicas[route.rank ?? 0]?.proc, !route.log);
   document.title = `${service ? `${service.name} · ` : ""}${title(state)} · vertx-mesh`;
   document.body.dataset.touch = shown.touch.phase;
   document.body.dataset.detail = route.kind;

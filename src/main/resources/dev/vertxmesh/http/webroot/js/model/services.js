@@ -76,13 +76,22 @@ function isScaledToZero({ desired, health, message }) {
 
 export const weight = (level) => LEVELS.indexOf(level);
 
+/** The version of the current instance of a rank, and the one to which an update is taking it. */
+function versionsOf({ desired, roll }, rank) {
+  const current = desired?.versions.find(({ ranks }) => hasRank(parseRanks(ranks), rank))?.number;
+  return { current, next: roll?.["under-way"] && current !== desired?.version ? desired.version : undefined };
+}
+
 function replicaOf(mesh, rank, { procs }) {
   const proc = mesh.places.find(({ ranks }) => hasRank(ranks, rank))?.agent;
   const process = procs.get(proc);
   const rates = ratesOf(mesh, proc);
   const found = [...mesh.looks].find(([, ranks]) => hasRank(ranks, rank))?.[0];
   const look = status(found === "not-exist" ? "initializing" : found);
-  const version = mesh.desired?.versions.find(({ ranks }) => hasRank(parseRanks(ranks), rank))?.number;
+  // A replacement has the place of its rank while it is on trial, but is not its current instance yet.
+  const replaces = (other) => other.mesh === process?.mesh && other.rank === rank && other.incarnation < process.incarnation;
+  const { current, next } = versionsOf(mesh, rank);
+  const version = next && [...procs.values()].some(replaces) ? next : current;
   const replica = { rank, proc, process, rates, version };
   if (look.name !== "running") {
     const level = look.failure ? "failure" : look.trouble ? "trouble" : "idle";
@@ -97,9 +106,11 @@ function replicaOf(mesh, rank, { procs }) {
 /** A process that runs beside the replica of its rank: its replacement, or the one that it replaces. */
 function besideOf(mesh, process, placed) {
   const isNew = process.rank < mesh.size && process.incarnation > (placed?.incarnation ?? 0);
-  const state = isNew ? { ...status("initializing"), label: "new" } : status("stopping");
+  const { current, next } = versionsOf(mesh, process.rank);
+  const isKept = !isNew && next && current;
+  const state = isNew ? { ...status("initializing"), label: "new" } : isKept ? { ...status("running"), label: "previous" } : status("stopping");
   const rates = ratesOf(mesh, process.proc);
-  return { rank: process.rank, proc: process.proc, process, rates, state: { ...state, level: "idle" }, reason: rates?.problem ?? "" };
+  return { rank: process.rank, proc: process.proc, process, rates, version: isNew ? next : isKept, state: { ...state, level: "idle" }, reason: rates?.problem ?? "" };
 }
 
 function ratesOf(mesh, proc) {

@@ -30,7 +30,7 @@ const REDUCERS = {
   loaded: load,
   failure: addEvent,
   older: addOlder,
-  mesh: (state, body) => ({ ...state, meshes: put(state.meshes, body.mesh, meshOf(body)), events: withWarnings(state.events, body) }),
+  mesh: (state, body) => ({ ...state, meshes: put(state.meshes, body.mesh, meshOf(body)), events: withWarnings(withoutPredecessor(state.events, state, body), body) }),
   "mesh-gone": (state, body) => ({ ...state, meshes: drop(state.meshes, body.mesh) }),
   host: (state, body) => ({ ...state, hosts: put(state.hosts, body.host, body) }),
   "host-gone": (state, body) => ({ ...state, hosts: drop(state.hosts, body.host) }),
@@ -89,7 +89,7 @@ function load(state, { cluster, hosts, procs, meshes, since = [] }) {
   let events = state.events.filter((event) => !heard.has(event));
   for (const body of meshes) {
     known.set(body.mesh, read(body, state.meshes.get(body.mesh)));
-    events = withWarnings(merge(events, (body.events ?? []).map((event) => ({ mesh: body.mesh, ...event }))), body);
+    events = withWarnings(merge(withoutPredecessor(events, state, body), (body.events ?? []).map((event) => ({ mesh: body.mesh, ...event }))), body);
     if (body.earlier) {
       earlier.set(body.mesh, body.earlier);
     }
@@ -105,6 +105,11 @@ function load(state, { cluster, hosts, procs, meshes, since = [] }) {
     earlier,
   };
   return since.reduce(reduce, present);
+}
+
+/** Drops the events of an earlier mesh of the same name. */
+function withoutPredecessor(events, { meshes }, { mesh, started }) {
+  return meshes.get(mesh)?.started === started ? events : events.filter((event) => event.mesh !== mesh || !(Date.parse(event.time) < Date.parse(started)));
 }
 
 /** The warnings that the server keeps replace those that the page has heard, so that every page has the same. */

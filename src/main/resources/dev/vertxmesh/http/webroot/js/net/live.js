@@ -124,9 +124,12 @@ export class Live {
     stream.reading = false;
   }
 
-  /** Only a complete reading ends a loss. A hidden page has no stream, and reads when it is seen again. */
+  /**
+   * Only a complete reading ends a loss. A hidden page has no stream, and reads when it is seen again. Its timers may
+   * run only once a minute, so each answer ends what has looked like a loss.
+   */
   #hear() {
-    if (this.#touch.phase !== "lost" && (this.#stream?.current || document.hidden)) {
+    if (document.hidden || (this.#touch.phase !== "lost" && this.#stream?.current)) {
       this.#change(touching.heard(this.#touch, performance.now()));
     }
   }

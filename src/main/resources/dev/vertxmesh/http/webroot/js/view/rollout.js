@@ -30,12 +30,12 @@ export function rollout({ roll, desired }, members) {
   `;
 }
 
-/** Newest first; the older ones are collapsed. */
+/** Newest first; the older ones are collapsed, except the current one and those that run. */
 export function versions({ desired }, member, now) {
   const all = [...(desired?.versions ?? [])].reverse();
   const list = (some) => html`<ol class="versions">${some.map((one) => version(one, member, now))}</ol>`;
-  const older = all.slice(RECENT);
-  return html`${list(all.slice(0, RECENT))}${older.length ? html`<details><summary>${plural(older.length, "older version")}</summary>${list(older)}</details>` : nothing}`;
+  const older = all.slice(RECENT).filter(({ outcome, ranks }) => outcome !== "current" && !ranks);
+  return html`${list(all.filter((one) => !older.includes(one)))}${older.length ? html`<details><summary>${plural(older.length, "older version")}</summary>${list(older)}</details>` : nothing}`;
 }
 
 function version({ number, description, "created-at": created, outcome, cause, ranks, verdict }, member, now) {

@@ -46,7 +46,7 @@ function content(service, page) {
   `;
 }
 
-function replicas({ name, replicas: placed, beside }, { now }) {
+function replicas({ name, replicas: placed, beside, stopped }, { now }) {
   const all = [...placed, ...beside].sort((left, right) => left.rank - right.rank);
   const row = ({ rank, state, reason, version, process, rates }) => html`<tr data-state=${state.name}>
     <th scope="row"><a href=${formatRoute({ kind: "service", service: name, rank })} title="Show its log">${rank}</a>
@@ -65,7 +65,7 @@ function replicas({ name, replicas: placed, beside }, { now }) {
           <th scope="col" title="HTTP requests and messages">handled/s<th scope="col">errors/s<th scope="col" class="optional">cpu<th scope="col" class="optional">memory</tr></thead>
         <tbody>${all.map(row)}</tbody>
       </table>`
-    : html`<p class="empty">None. Start some: <code>mesh scale ${name} 2</code></p>`;
+    : html`<p class="empty">None. ${stopped ? html`Start it again with <code>mesh deploy</code>.` : html`Start some: <code>mesh scale ${name} 2</code>`}</p>`;
 }
 
 function events(service, { state, now, shownEvents, actions }) {
@@ -91,6 +91,9 @@ function events(service, { state, now, shownEvents, actions }) {
 }
 
 function logs({ name, replicas: all }, page) {
+  if (page.route.rank >= all.length) {
+    return html`<p class="empty" id="no-replica">${name} has no replica ${page.route.rank}.</p>`;
+  }
   const { proc, exits = [] } = page.detail;
   const option = (target, text, id) => html`<option value=${formatRoute({ kind: "service", service: name, ...target })} .selected=${id === proc}>${text}</option>`;
   const chooser = html`<select aria-label="Log of which replica" @change=${(event) => page.actions.open(parseRoute(event.target.value))}>

@@ -77,7 +77,7 @@ function figures(traffic, history) {
 function chip(service, { rank, state, reason }) {
   const text = `replica ${rank}: ${state.label}${reason ? `, ${reason}` : ""}`;
   return html`<a class="replica ${state.level}" data-state=${state.name} href=${formatRoute({ kind: "service", service, rank })} title=${text} aria-label=${text}
-    ><span class="glyph">${state.glyph}</span>#${rank}${state.label === "new" ? " new" : ""}</a>`;
+    ><span class="glyph">${state.glyph}</span>#${rank}${["new", "previous"].includes(state.label) ? ` ${state.label}` : ""}</a>`;
 }
 
 function commonest(thrown) {
