@@ -6,16 +6,18 @@ import static org.awaitility.Awaitility.await;
 import dev.vertxmesh.Mesh;
 import dev.vertxmesh.MeshOptions;
 import dev.vertxmesh.arbiter.Arbiter;
+import dev.vertxmesh.store.StoreSession;
 import dev.vertxmesh.store.StoreSession.Verdict;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A turn that waits too long for its store has not failed by itself. */
+/** Turns whose writes get no answer. */
 @Tag("slow")
 @Timeout(90)
 class SilentStoreTest extends Notebooks {
@@ -49,5 +51,23 @@ class SilentStoreTest extends Notebooks {
 
     await().atMost(Duration.ofMinutes(1)).until(() -> stored("b").orElse("").contains(","));
     assertThat(linesOf("b")).containsExactly("first", "second");
+  }
+
+  @Test
+  @Tag("timed")
+  void writeThatWasSilentBeyondItsLimitIsNotAwaitedAgain() {
+    start();
+    AtomicLong givenUp = new AtomicLong();
+    store.onWrite =
+        (changes, write) ->
+            vertx
+                .timer(StoreSession.WRITE_LIMIT.toMillis())
+                .onSuccess(late -> givenUp.set(System.nanoTime()))
+                .compose(late -> FaultyStore.all(changes, Verdict.UNCERTAIN));
+
+    assertThat(failureOf(book("a").add("line")).mayHaveBeenProcessed()).isTrue();
+
+    assertThat(Duration.ofNanos(System.nanoTime() - givenUp.get()))
+        .isLessThan(StoreSession.WRITE_LIMIT.dividedBy(2));
   }
 }

@@ -6,6 +6,7 @@ import dev.vertxmesh.store.StoreSession.Change;
 import dev.vertxmesh.store.StoreSession.Result;
 import dev.vertxmesh.store.StoreSession.Verdict;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,14 +82,15 @@ final class GroupCommit {
         write.then().accept(UNWANTED);
       }
     }
+    Duration limit = scheduler.now().plus(StoreSession.WRITE_LIMIT);
     return wanted.isEmpty()
         ? Future.succeededFuture()
         : store
             .write(wanted.stream().map(Write::change).toList())
-            .andThen(results -> onResults(wanted, results.result()));
+            .andThen(results -> onResults(wanted, results.result(), limit));
   }
 
-  private void onResults(List<Write> batch, List<Result> results) {
+  private void onResults(List<Write> batch, List<Result> results, Duration limit) {
     List<Change> stored = new ArrayList<>(batch.size());
     for (int index = 0; index < batch.size(); index++) {
       if (results.get(index).verdict() == Verdict.STORED) {
@@ -96,14 +98,15 @@ final class GroupCommit {
       }
     }
     listener.onStored(stored);
+    Duration left = limit.minus(scheduler.now());
     List<Write> refused = new ArrayList<>();
     for (int index = 0; index < batch.size(); index++) {
       Write write = batch.get(index);
       Result result = results.get(index);
       if (result.verdict() == Verdict.EXPIRED) {
         writes.add(write);
-      } else if (result.verdict() == Verdict.UNCERTAIN) {
-        scheduler.after(StoreSession.WRITE_LIMIT, () -> write.then().accept(result));
+      } else if (result.verdict() == Verdict.UNCERTAIN && left.compareTo(Duration.ZERO) > 0) {
+        scheduler.after(left, () -> write.then().accept(result));
       } else if (result.verdict() == Verdict.REFUSED && batch.size() > 1) {
         refused.add(write);
       } else {
