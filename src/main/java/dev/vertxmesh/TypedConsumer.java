@@ -143,7 +143,10 @@ final class TypedConsumer implements Handler<Message<Object>> {
       Object[] arguments;
       try {
         arguments = operation.decodeArguments(body, caller);
-      } catch (IllegalArgumentException refused) {
+      } catch (IllegalArgumentException quoting) {
+        // The cause of a stored call is kept, and shown to operators.
+        boolean isStored = message instanceof ServedCall call && call.storedArguments() != null;
+        IllegalArgumentException refused = isStored ? operation.withoutValues(quoting) : quoting;
         observation.end(CallOutcome.REFUSED, refused);
         reject(message, BAD_ARGUMENTS, refused.getMessage());
         return;

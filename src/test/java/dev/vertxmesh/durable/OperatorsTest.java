@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.vertxmesh.EntityMesh;
+import dev.vertxmesh.MeshContext;
 import dev.vertxmesh.http.MeshRouter;
 import dev.vertxmesh.http.MeshRouterOptions;
 import dev.vertxmesh.metrics.MeshMetrics;
@@ -30,13 +32,18 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.DayOfWeek;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.BeforeEach;
@@ -217,12 +224,76 @@ class OperatorsTest extends Notebooks {
             line -> assertThat(line).matches("discard of stored call " + call + ", by .*: done"),
             line -> assertThat(line).contains("failed: no such call"));
     eventually(() -> assertThat(card("archive")).isEmpty());
-    assertThat(gauge(FAILING, "archive")).isEmpty();
+    eventually(() -> assertThat(gauge(FAILING, "archive")).isEmpty());
 
     scripts.remove("secret 1");
     assertThat(command(ink.getString("call"), "retry")).isEqualTo(200);
     advance(Duration.ZERO);
     assertThat(linesOf("<b>")).containsExactly("secret 1");
+  }
+
+  interface Strict {
+    Future<Void> count(int number);
+
+    Future<Void> day(DayOfWeek day);
+
+    Future<Void> date(LocalDate date);
+
+    Future<Void> id(UUID id);
+
+    Future<Void> stock(Map<Integer, Integer> byItem);
+  }
+
+  interface Loose {
+    Future<Void> count(String number);
+
+    Future<Void> day(String day);
+
+    Future<Void> date(String date);
+
+    Future<Void> id(String id);
+
+    Future<Void> stock(Map<String, Integer> byItem);
+  }
+
+  @Test
+  void argumentThatCannotBeReadIsNotQuoted() {
+    Strict unreached =
+        (Strict)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Strict.class},
+                (proxy, method, arguments) -> Future.succeededFuture());
+    mesh.onDemand(
+            "strict",
+            Page.class,
+            state -> context -> MeshContext.of(context).serve(Strict.class, unreached))
+        .compose(EntityMesh::running)
+        .await();
+
+    turn(
+            "a",
+            book -> {
+              Loose to = book.state.send("strict", Loose.class, "b");
+              return Future.all(
+                  to.count("secret"),
+                  to.day("secret"),
+                  to.date("secret"),
+                  to.id("secret"),
+                  to.stock(Map.of("secret", 1)));
+            })
+        .await();
+    advance(Duration.ZERO);
+
+    assertThat(failing())
+        .hasSize(5)
+        .allSatisfy(
+            call ->
+                assertThat(call.cause())
+                    .contains("Strict." + call.method())
+                    .doesNotContain("secret"));
+    assertThat(failing().get(0).cause()).endsWith("cannot be decoded: the JSON is no int");
+    assertThat(application()).doesNotContain("secret");
   }
 
   @Test

@@ -114,7 +114,7 @@ public final class StateCodec<T> implements StoredState.Codec<T> {
   }
 
   /** The messages of Jackson and of constructors quote what they have refused. */
-  private static String withoutValues(IllegalArgumentException refused) {
+  static String withoutValues(IllegalArgumentException refused) {
     Throwable cause = Optional.ofNullable(refused.getCause()).orElse(refused);
     if (cause instanceof RenamedFields.Mismatch renamed) {
       return pathOf(cause)

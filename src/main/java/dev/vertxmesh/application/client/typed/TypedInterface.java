@@ -141,6 +141,18 @@ public final class TypedInterface {
       throw wrongBody();
     }
 
+    /** Restates a failure of {@link #decodeArguments} without quoting any of them. */
+    public IllegalArgumentException withoutValues(IllegalArgumentException refused) {
+      if (refused.getCause() == null) {
+        return refused;
+      }
+      String problem =
+          StateCodec.withoutValues(
+              refused.getCause() instanceof IllegalArgumentException ofOne ? ofOne : refused);
+      return new IllegalArgumentException(
+          "an argument of " + name + " cannot be decoded: " + problem);
+    }
+
     private <T> T argument(int index, String verb, Function<TypedValues.Converter, T> conversion) {
       try {
         return conversion.apply(parameters.get(index));
