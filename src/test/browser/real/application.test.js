@@ -136,7 +136,7 @@ for (const clustered of [true, false]) {
         await shows(row, /cart-7\s*running\s*shop-/);
         await row.getByRole("button").click();
         await row.waitFor({ state: "detached", ...PATIENCE });
-        assert.equal(await card("carts").getAttribute("data-level"), "well");
+        await card("carts").and(page.locator('[data-level="well"]')).waitFor(PATIENCE);
         await shows(card("carts").locator(".counts"), "200 starts · 1 stop · 0 failures");
 
         assert.match(await application.get("shop-a", `/carts?id=${encodeURIComponent(MARKUP)}`), /failed/);

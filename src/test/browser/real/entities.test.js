@@ -45,7 +45,8 @@ test("a card counts the writes, and an entity that is stopped keeps its state", 
 
   await page.fill("#filter", "bob");
   await shows(card("wallets").locator(".keys tr"), /bob\s*running/);
-  assert.deepEqual(await card("wallets").getByRole("button").allInnerTexts(), ["Stop", "Restart all shards"]);
+  await shows(stopButton("bob"), /^Stop$/);
+  await shows(card("wallets").locator(".actions"), /^Restart all shards$/);
   await stopButton("bob").press("Enter");
   await card("wallets").locator(".keys").waitFor({ state: "detached" });
   await shows(card("wallets").locator(".notice"), "bob stops until its next call.");
