@@ -1,8 +1,7 @@
 /**
  * The messages on the event bus: a record for each, its JSON, and the addresses. {@code
- * docs/reference/event-bus.md} explains the public ones, and {@code
- * docs/internals/agent-messages.md} lists the others. Bad requests are refused with a sentence that
- * names the field.
+ * docs/reference/event-bus.md} explains the public ones, and the {@code README.md} beside the tests
+ * of this package lists the others. Bad requests are refused with a sentence that names the field.
  *
  * <p><b>Not API</b>, except for the types that signatures of {@link dev.vertxmesh} name: it may
  * change with any version.

@@ -53,6 +53,8 @@ public final class MarkdownPage {
                   "README.md",
                   "CHANGELOG.md",
                   ".github/CONTRIBUTING.md",
+                  "src/test/README.md",
+                  "src/test/java/dev/vertxmesh/protocol/README.md",
                   "src/test/java/dev/vertxmesh/simulation/README.md"),
               docs.map(Path::toString).sorted())
           .filter(file -> file.endsWith(".md"))

@@ -29,6 +29,7 @@ class ReadmeTest {
   private static final Path VERBS = Path.of("src", "main", "java", "dev", "vertxmesh", "cli");
   private static final Path INDEX = Path.of("docs", "README.md");
   private static final Path CONTROLLERS = Path.of("docs/hosts/controllers.md");
+  private static final Path TESTS = Path.of("src/test/README.md");
   private static final Pattern REGION =
       Pattern.compile("^ *// tag::([\\w-]+)\\[]\\n(.*?)^ *// end::\\1\\[]", allLines());
   private static final Pattern VERB = Pattern.compile("name = \"([a-z]+)\"");
@@ -144,22 +145,22 @@ class ReadmeTest {
   }
 
   @Test
-  @DisplayName("each type that the architecture page names exists")
+  @DisplayName("each type that the architecture page or src/test/README.md names exists")
   void architecture() {
     Pattern declaration = Pattern.compile("(?:class|interface|record|enum) ([A-Z]\\w+)");
     Set<String> declared = new TreeSet<>();
     sources(Path.of("src")).forEach(source -> declared.addAll(found(declaration, source)));
-    assertThat(found(TYPE, read(Path.of("docs/internals/architecture.md"))))
+    assertThat(found(TYPE, read(Path.of("docs/internals/architecture.md")) + read(TESTS)))
         .isNotEmpty()
         .filteredOn(type -> !declared.contains(type))
         .isEmpty();
   }
 
   @Test
-  @DisplayName("the architecture page names tests for each guarantee, and those exist")
+  @DisplayName("src/test/README.md names tests for each guarantee, and those exist")
   void guarantees() throws IOException {
-    String architecture = read(Path.of("docs/internals/architecture.md"));
-    String table = architecture.substring(architecture.indexOf("## The tests of the guarantees"));
+    String page = read(TESTS);
+    String table = page.substring(page.indexOf("## The tests of the guarantees"));
     assertThat(table.lines().filter(row -> TEST.matcher(row).find()))
         .hasSameSizeAs(found(GUARANTEE, read(Path.of("docs/application/guarantees.md"))));
     for (MatchResult test : TEST.matcher(table).results().toList()) {

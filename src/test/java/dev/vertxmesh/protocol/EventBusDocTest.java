@@ -30,12 +30,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-@DisplayName(
-    "docs/reference/event-bus.md and docs/internals/agent-messages.md say what the code does")
+@DisplayName("the pages of the public and the internal messages say what the code does")
 class EventBusDocTest {
 
   private static final String CONTRACT = "docs/reference/event-bus.md";
-  private static final String INTERNAL = "docs/internals/agent-messages.md";
+  private static final String INTERNAL = "src/test/java/dev/vertxmesh/protocol/README.md";
   private static final int WIDTH = 140;
   private static final Set<String> OF_USERS = Set.of("config", "settings", "value");
 
@@ -73,7 +72,7 @@ class EventBusDocTest {
     assertThat(MessageExamples.all())
         .map(MessageExamples.Example::name)
         .filteredOn(name -> !shown.contains(name))
-        .filteredOn(name -> !text.contains("](../messages/" + name + ".json)"))
+        .filteredOn(name -> !text.contains("/messages/" + name + ".json)"))
         .isEmpty();
   }
 
