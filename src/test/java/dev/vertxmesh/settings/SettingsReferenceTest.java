@@ -46,7 +46,7 @@ class SettingsReferenceTest {
       mesh.cluster.config: For several machines, name a copy of `cluster-config/lan.xml`. Without it or members on other machines, the cluster listens on loopback.
       mesh.cluster.members: List the addresses of all hosts. Without it, those in the cluster configuration apply. If you list only one, no node can join while that one is down.
       mesh.cluster.interface: Give this machine's address in the cluster's network, or a pattern such as `10.0.0.*`. Without it, the cluster configuration decides. Any address other than loopback requires keys.
-      mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md#keys) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used.
+      mesh.cluster.keys: For several machines, name the [key file](../hosts/security.md) that all nodes share. Without it, `~/.config/mesh/keys.p12` is used.
       mesh.quorum.initial-hosts: Set it if the hosts are not listed; see [hosts with empty state directories](../hosts/high-availability.md#hosts-with-empty-state-directories).
       mesh.host.jar-limit: Without it, the limit is 500MB on a loopback cluster, and other clusters accept no jars.
       mesh.spawn.allow: Name your own packages, such as `com.example.`. Without it, a loopback cluster allows every verticle, and other clusters allow none. A short prefix allows nearly everything. Once it is set, it also applies to the main class of a standalone service.
