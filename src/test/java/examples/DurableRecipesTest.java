@@ -58,6 +58,19 @@ class DurableRecipesTest {
   }
 
   @Test
+  void paymentOfTheReadmeArrives() {
+    MemoryStore store = EntityStore.inMemory();
+    Mesh mesh = Mesh.create(vertx, options.store(store));
+    mesh.onDemand("accounts", Long.class, Accounts::new).await();
+
+    mesh.proxy("accounts", Wallet.class, "ada").pay("bob", 500).await();
+    store.advance(Duration.ZERO).await();
+
+    assertThat(mesh.proxy("accounts", Wallet.class, "ada").balance().await()).isEqualTo(-500);
+    assertThat(mesh.proxy("accounts", Wallet.class, "bob").balance().await()).isEqualTo(500);
+  }
+
+  @Test
   void seatIsReleasedAQuarterOfAnHourAfterItsLatestHold() {
     MemoryStore store = EntityStore.inMemory();
     Mesh mesh = Mesh.create(vertx, options.store(store));
