@@ -358,6 +358,14 @@ class OwnVerticlesCommandIT {
   }
 
   @Test
+  void durableEntitiesWorkFromANodeWithoutAStore() throws IOException {
+    Mesh alpha = join("alpha", new MeshOptions().store(EntityStore.inMemory()));
+    join("beta", new MeshOptions());
+    Collections.reverse(nodes);
+    assertDurableCartsWork(alpha);
+  }
+
+  @Test
   void singleJvmServesDurableEntitiesThroughTheCommandAndJson() throws IOException {
     nodes.add(Vertx.vertx());
     MeshOptions options = new MeshOptions().arbiter(Arbiter.alone()).store(EntityStore.inMemory());
