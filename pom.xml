@@ -484,6 +484,47 @@
       <version>${pekko.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-typed_2.13</artifactId>
+      <version>${pekko.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-query_2.13</artifactId>
+      <version>${pekko.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.pekko</groupId>
+      <artifactId>pekko-persistence-r2dbc_2.13</artifactId>
+      <version>1.1.0</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.apache.pekko</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>r2dbc-postgresql</artifactId>
+      <version>1.1.3.RELEASE</version>
+      <scope>test</scope>
+      <!-- It uses the versions of Vert.x. -->
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>com.ongres.scram</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -542,6 +583,7 @@
                 <testInclude>dev/vertxmesh/bench/**/*.java</testInclude>
                 <testInclude>dev/vertxmesh/FreePorts.java</testInclude>
                 <testInclude>dev/vertxmesh/arbiter/ControlPlane.java</testInclude>
+                <testInclude>dev/vertxmesh/arbiter/MySql.java</testInclude>
                 <testInclude>dev/vertxmesh/availability/Postgres.java</testInclude>
               </testIncludes>
               <outputDirectory>${bench.classes}</outputDirectory>

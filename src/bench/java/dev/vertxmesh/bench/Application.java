@@ -56,6 +56,8 @@ final class Application implements AutoCloseable {
     PEKKO_SHARDING(PekkoApplicationMain.class),
     ENTITIES(EntitiesMain.class),
     PEKKO_ENTITIES(PekkoApplicationMain.class),
+    DURABLE(DurableMain.class),
+    PEKKO_DURABLE(PekkoDurableMain.class),
     BROKER_KEYS(BrokerMain.class),
     /** Its keys forget each failure after a millisecond. */
     BROKER_KEYS_WITHOUT_BACKOFF(BrokerMain.class),

@@ -181,6 +181,30 @@ enum Goal {
   J40_GROWTH(Target.ratioAtMost(12)),
   /** Healthy procs that are called unreachable meanwhile. */
   J40_UNREACHABLE(Target.valueAtMost(0)),
+  /** Writes to 1,024 durable entities in one JVM: over those of Pekko's durable state. */
+  J46_ONE_JVM(Target.ratioAtLeast(8)),
+  /** The same in three JVMs. */
+  J46_THREE_JVMS(Target.ratioAtLeast(5)),
+  /** The same, one at a time. */
+  J46_SERIAL(Target.ratioAtLeast(1)),
+  /** The same to one id. */
+  J46_HOT(Target.ratioAtLeast(1.5)),
+  /** The same with values of 16 kB. */
+  J46_LARGE(Target.ratioAtLeast(2)),
+  /** The same as the first calls to stored ids. */
+  J46_FIRST(Target.ratioAtLeast(3)),
+  /** Turns that only read: over the calls to entities without state. */
+  J46_READ(Target.ratioAtLeast(0.9)),
+  /** Transfers by stored calls: over Pekko's plain writes. */
+  J47_TRANSFERS(Target.ratioAtLeast(3)),
+  /** The p99 from a stored call until its turn, in milliseconds. */
+  J47_DELAY(Target.valueAtMost(50)),
+  /** Live calls that fail while 100,000 reminders run. */
+  J47_FAILED(Target.valueAtMost(0)),
+  /** Transactions a second of a JVM at rest. */
+  J47_REST(Target.valueAtMost(2)),
+  /** How late a reminder is, in milliseconds. */
+  J47_LATE(Target.valueAtMost(1000)),
   /** The first call to an entity: over Pekko's. */
   J44_FIRST(Target.ratioAtMost(0.5)),
   /** Calls to new ids a second: over Pekko's. */

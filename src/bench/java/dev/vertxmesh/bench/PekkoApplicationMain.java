@@ -153,7 +153,8 @@ public final class PekkoApplicationMain {
   private Future<JsonObject> execute(String name, JsonObject args) {
     return switch (name) {
       case Application.MEMBERS ->
-          (sharding == null ? members() : regions()).map(count -> JsonObject.of("count", count));
+          (sharding == null ? members() : regions(system, FEEDS))
+              .map(count -> JsonObject.of("count", count));
       case Application.HOLDER ->
           askForPid(singleton, Application.LIMIT).map(pid -> JsonObject.of("pid", pid));
       case Application.LOCAL_KEYS ->
@@ -182,7 +183,7 @@ public final class PekkoApplicationMain {
     };
   }
 
-  private static Behavior<Runnable> executor() {
+  static Behavior<Runnable> executor() {
     return Behaviors.receiveMessage(
         task -> {
           task.run();
@@ -216,11 +217,11 @@ public final class PekkoApplicationMain {
   }
 
   /** A JVM gets shards only once its region has registered with the coordinator. */
-  private Future<Integer> regions() {
+  static Future<Integer> regions(ActorSystem<Void> system, EntityTypeKey<PekkoMessage> type) {
     CompletionStage<ClusterShardingStats> stats =
         AskPattern.ask(
-            sharding.shardState(),
-            from -> new GetClusterShardingStats(FEEDS, Duration.ofSeconds(1), from),
+            ClusterSharding.get(system).shardState(),
+            from -> new GetClusterShardingStats(type, Duration.ofSeconds(1), from),
             TIMEOUT,
             system.scheduler());
     return future(stats).map(all -> all.getRegions().size());

@@ -39,6 +39,11 @@ interface PekkoMessage {
   record Echo(long sentAt, String text, ByteBuffer bytes, ActorRef<PekkoMessage> from)
       implements PekkoMessage {}
 
+  /** To a durable wallet, whose state then has a note of so many characters. */
+  record Deposit(int characters, ActorRef<Long> from) implements PekkoMessage {}
+
+  record Balance(long cents, String note) implements PekkoMessage {}
+
   record Pong() implements PekkoMessage {}
 
   record GetPid(ActorRef<Long> from) implements PekkoMessage {}

@@ -180,6 +180,25 @@ final class PublishedTables {
                   .toList());
       case "sharding" -> throughput(name, "Pekko's ask");
       case "entities" -> comparison("vertx-mesh", "Pekko", ENTITIES);
+      case "durable" ->
+          comparison(
+              "vertx-mesh",
+              "Pekko",
+              DurableJob.BESIDE_PEKKO.stream()
+                  .map(one -> new Row(one, name, one + ", rate"))
+                  .toList());
+      case "durable-turns" ->
+          comparison(
+              "with state",
+              "without",
+              List.of(new Row(DurableJob.READS, "durable", DurableJob.READS + ", rate")));
+      case "durable-stores" -> stores();
+      case "stored-calls" ->
+          values(
+              Stream.concat(
+                      Stream.of(new Row(DurableJob.DELAY, "durable", DurableJob.DELAY)),
+                      RemindersJob.METRICS.stream().map(one -> new Row(one, "reminders", one)))
+                  .toList());
       case "entity-calls" -> throughput(name, EntitiesMain.PROXY);
       case "entity-limits" -> values(ENTITY_LIMITS);
       case "supervise" -> throughput(name, "plain");
@@ -247,6 +266,22 @@ final class PublishedTables {
         line(commands(rows), ours, other),
         "| --- | ---: | ---: |",
         rows.stream().map(row -> line(row.what(), value(row), floor(row))));
+  }
+
+  private String stores() {
+    String job = "durable-stores";
+    List<String> loads = DurableStoresJob.LOADS;
+    return table(
+        line("`mesh bench " + job + "`", String.join(" | ", loads)),
+        "| --- |" + " ---: |".repeat(loads.size()),
+        DurableStoresJob.STORES.stream()
+            .map(
+                store ->
+                    line(
+                        store,
+                        loads.stream()
+                            .map(load -> value(new Row(store, job, store + ", " + load)))
+                            .collect(joining(" | ")))));
   }
 
   private String outage() {

@@ -53,12 +53,16 @@ final class Throughput {
     run.figure(Figure.of(job, what + ", CPU", cpuEach(), "µs", count).over(floor.cpuEach()));
   }
 
-  private double rate() {
+  double rate() {
     return (double) rates.median();
   }
 
   double p50() {
     return latencies.median() / Run.MICROSECOND;
+  }
+
+  long count() {
+    return count;
   }
 
   int samples() {

@@ -34,7 +34,7 @@ public final class MySql implements AutoCloseable {
   private final Thread atExit;
 
   /** Starts MySQL, whose binary log has its defaults. Skips the test if it is not installed. */
-  public static MySql start(Path directory) throws IOException {
+  public static MySql start(Path directory, String... more) throws IOException {
     String server = PROGRAMS.resolve("mysqld").toString();
     List<String> settings =
         List.of(
@@ -47,21 +47,28 @@ public final class MySql implements AutoCloseable {
         List.of(server, "--no-defaults", "--initialize-insecure"),
         server,
         PROGRAMS.resolve("mysql").toString(),
-        settings);
+        settings,
+        more);
   }
 
   /** Starts MariaDB from Debian's package. Skips the test if it is not installed. */
-  public static MySql startMariaDb(Path directory) throws IOException {
+  public static MySql startMariaDb(Path directory, String... more) throws IOException {
     return new MySql(
         directory,
         List.of("mariadb-install-db", "--no-defaults", "--skip-test-db"),
         "/usr/sbin/mariadbd",
         "mariadb",
-        List.of("--innodb-log-file-size=8M"));
+        List.of("--innodb-log-file-size=8M"),
+        more);
   }
 
   private MySql(
-      Path directory, List<String> installer, String program, String client, List<String> settings)
+      Path directory,
+      List<String> installer,
+      String program,
+      String client,
+      List<String> settings,
+      String... more)
       throws IOException {
     assumeTrue(Files.isExecutable(Path.of(program)), "needs " + program);
     this.directory = directory;
@@ -69,6 +76,7 @@ public final class MySql implements AutoCloseable {
     List<String> common = new ArrayList<>(settings);
     common.addAll(List.of("--datadir=" + directory.resolve("data"), "--skip-name-resolve"));
     run(builder(installer, common));
+    common.addAll(List.of(more));
     Path init =
         Files.writeString(
             directory.resolve("init.sql"),

@@ -39,6 +39,7 @@ public final class Postgres implements AutoCloseable {
   private final String password;
   private final List<Pooler> poolers = new CopyOnWriteArrayList<>();
   private final Thread atExit = new Thread(this::destroy);
+  private boolean durable;
 
   private Postgres(Path programs, String password) throws IOException {
     this.programs = programs;
@@ -81,7 +82,13 @@ public final class Postgres implements AutoCloseable {
 
   /** Starts the server, also after a crash. */
   public void launch() {
-    run("pg_ctl", "start", "--wait", "--log=log", "-o", "-F -k '' -h " + HOST);
+    run(
+        "pg_ctl",
+        "start",
+        "--wait",
+        "--log=log",
+        "-o",
+        (durable ? "" : "-F ") + "-k '' -h " + HOST);
   }
 
   private Path write(String name, String content) throws IOException {
@@ -104,6 +111,13 @@ public final class Postgres implements AutoCloseable {
   public void restart() {
     crash();
     launch();
+  }
+
+  /** Restarts the server with {@code fsync}, which tests do without. */
+  public Postgres withFsync() {
+    durable = true;
+    restart();
+    return this;
   }
 
   /** Makes this replica receive no more writes. */
@@ -188,6 +202,11 @@ public final class Postgres implements AutoCloseable {
   /** As {@link #sql(String)}, in another database. */
   public String sql(String database, String statements) {
     return run("psql", "-XqAt", "-h", HOST, "-U", NAME, "-c", statements, database).strip();
+  }
+
+  /** What the server has logged. */
+  public String log() {
+    return run("/bin/cat", "log");
   }
 
   /** Creates a database from a {@code pg_dump} of the usual one. */
