@@ -46,6 +46,9 @@ enum Dialect {
   /** The state with which that check fails. */
   static final String LATE_COMMIT = "22012";
 
+  /** The names of the unique indexes in which two writers of one entity may collide. */
+  static final String OWN_KEYS = "vertx_mesh_state_pkey|vertx_mesh_calls_reminder|PRIMARY|reminder";
+
   private static final String POSTGRESQL_TABLES =
       """
       CREATE TABLE IF NOT EXISTS {state} (application text COLLATE "C", name text COLLATE "C", \

@@ -3,7 +3,6 @@ package dev.vertxmesh.store;
 import static dev.vertxmesh.store.Sql.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.vertxmesh.platform.sql.SqlError.Problem;
 import dev.vertxmesh.store.Transaction.Database;
 import dev.vertxmesh.store.Transaction.Failure;
 import dev.vertxmesh.store.Transaction.Limits;
@@ -124,9 +123,9 @@ abstract class SqlSession implements StoreSession {
         .otherwise(
             cause -> {
               Failure failure = Failure.of(cause);
-              // Another transaction has inserted the row or the reminder meanwhile.
-              boolean overtaken = failure.problem == Problem.CONFLICT && changes.size() == 1;
-              Verdict verdict = overtaken ? Verdict.CONFLICT : failure.verdict;
+              // A duplicate key does not tell which change of a batch has caused it.
+              boolean ambiguous = failure.verdict == Verdict.CONFLICT && changes.size() > 1;
+              Verdict verdict = ambiguous ? Verdict.REFUSED : failure.verdict;
               return Collections.nCopies(changes.size(), new Result(verdict, failure.getMessage()));
             });
   }

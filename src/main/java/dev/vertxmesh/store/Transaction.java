@@ -86,6 +86,9 @@ final class Transaction {
       if (cause instanceof DatabaseException reported) {
         SqlError error = new SqlError(reported, reported.getSqlState(), reported.getErrorCode());
         Verdict verdict = error.blamesStatement() ? Verdict.REFUSED : Verdict.UNAVAILABLE;
+        if (error.isDuplicateIn(Dialect.OWN_KEYS)) {
+          verdict = Verdict.CONFLICT;
+        }
         Problem problem = error.refusesWrites() ? Problem.READ_ONLY : SqlError.problem(error);
         return new Failure(
             verdict, problem, LoginFailures.explain(error).orElseGet(error::withoutValues));

@@ -15,6 +15,7 @@ import static org.awaitility.Awaitility.await;
 import dev.vertxmesh.store.CommitTrap.Cut;
 import dev.vertxmesh.store.StoreSession.DueCall;
 import dev.vertxmesh.store.StoreSession.Key;
+import dev.vertxmesh.store.StoreSession.NewCall;
 import dev.vertxmesh.store.StoreSession.Result;
 import dev.vertxmesh.store.StoreSession.Row;
 import io.vertx.core.Future;
@@ -172,6 +173,24 @@ abstract class SqlStoreContract extends StoreContract {
     assertThat(load(ANN)).isEmpty();
     store(set(ANN, NONE, 1, "1"));
     assertThat(settingsOf(pool)).isEqualTo(before);
+  }
+
+  @Test
+  void aDuplicateInAnIndexOfTheApplicationIsNoConflict() {
+    String schema = newSchema();
+    session = open(new SqlStore(pool(options(), 1)).schema(schema));
+    sql("CREATE UNIQUE INDEX once ON " + schema + ".vertx_mesh_state (revision)");
+    store(set(ANN, NONE, 1, "1"));
+    assertThat(write(set(BOB, NONE, 1, "1"))).containsExactly(REFUSED);
+  }
+
+  @Test
+  void aDuplicateInOurOwnKeysIsAConflict() {
+    NewCall first = reminder(ANN, "a", PAST);
+    store(send(ANN, first));
+    // A change that forgets no label meets what it would if a rival had just set that one.
+    assertThat(write(set(ANN, NONE, 1, "1", first))).containsExactly(CONFLICT);
+    assertThat(write(set(ANN, NONE, 1, "1", first), send(BOB))).containsOnly(REFUSED);
   }
 
   private String settingsOf(Pool pool) {

@@ -57,6 +57,12 @@ public final class SqlError extends VertxException {
     };
   }
 
+  /** Whether the error is a duplicate in a unique index, whose name matches the pattern. */
+  public boolean isDuplicateIn(String index) {
+    return (state.equals("23505") || code == 1062)
+        && String.valueOf(getMessage()).matches("(?s).*\\W(" + index + ")[\"'«»].*");
+  }
+
   /** Whether the session or its server is read-only. */
   public boolean refusesWrites() {
     return problem == Problem.READ_ONLY || code == 1290 || code == 1836;
