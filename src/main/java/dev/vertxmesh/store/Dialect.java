@@ -6,6 +6,7 @@ import io.vertx.sqlclient.SqlConnection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -36,12 +37,19 @@ enum Dialect {
       BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE; SET LOCAL lock_timeout = 500; \
       SET LOCAL idle_in_transaction_session_timeout = %1$s000; \
       SET LOCAL statement_timeout = %1$s000; SET LOCAL jit = off; SET LOCAL enable_seqscan = off; \
-      SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off\
+      SET LOCAL enable_bitmapscan = off; SET LOCAL enable_sort = off; \
+      SET LOCAL plan_cache_mode = force_generic_plan\
       """;
 
-  /** It is sent before the last statement has answered, so the server must check the time. */
+  /**
+   * It is sent before the last statement has answered, so the server must check the time. It also
+   * tells {@link DirectConnection} the process and the clock.
+   */
   private static final String POSTGRESQL_COMMIT =
-      "SELECT 1 / (clock_timestamp() < now() + interval '%s s')::int; COMMIT";
+      """
+      SELECT pg_backend_pid(), floor(date_part('epoch', clock_timestamp()) * 1000)::bigint, \
+      1 / (clock_timestamp() < %s)::int; COMMIT\
+      """;
 
   /** The state with which that check fails. */
   static final String LATE_COMMIT = "22012";
@@ -134,8 +142,15 @@ enum Dialect {
         + "; START TRANSACTION READ WRITE";
   }
 
-  String commit(long seconds) {
-    return this == POSTGRESQL ? POSTGRESQL_COMMIT.formatted(seconds) : endMySql("COMMIT");
+  /** PostgreSQL refuses it after the deadline, or without one so many seconds after the begin. */
+  String commit(OptionalLong deadlineMillis, long seconds) {
+    if (this != POSTGRESQL) {
+      return endMySql("COMMIT");
+    }
+    return POSTGRESQL_COMMIT.formatted(
+        deadlineMillis.isPresent()
+            ? "to_timestamp(" + deadlineMillis.getAsLong() + " / 1000.0)"
+            : "now() + interval '" + seconds + " s'");
   }
 
   String rollback() {

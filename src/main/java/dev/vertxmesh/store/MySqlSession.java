@@ -213,6 +213,13 @@ final class MySqlSession extends SqlSession {
   }
 
   @Override
+  void exclude(Sql sql, List<String> ids) {
+    if (!ids.isEmpty()) {
+      sql.add(" AND id NOT").in(ids);
+    }
+  }
+
+  @Override
   Sql selectEarliest() {
     return Sql.of("SELECT name, MIN(due) AS due FROM {calls} {by due}")
         .add(" WHERE application = ? GROUP BY application, name", application);

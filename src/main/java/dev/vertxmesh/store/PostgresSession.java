@@ -64,7 +64,8 @@ final class PostgresSession extends SqlSession {
     return Sql.of("SELECT t.name, t.id, revision, value::text FROM")
         .add(" unnest(?::text[], ?::text[]) t (name, id),", texts(keys, Key::name), ids(keys))
         .add(" LATERAL (SELECT revision, value FROM {state} s WHERE application = ?", application)
-        .add(" AND s.name = t.name AND s.id = t.id LIMIT 1) found");
+        .add(" AND s.name = t.name AND s.id = t.id LIMIT 1) found")
+        .recurring();
   }
 
   /** The statement has only the parts that this batch needs, because each takes time to plan. */
@@ -107,7 +108,7 @@ final class PostgresSession extends SqlSession {
       insertCalls(sql, calls).add(removes ? " AND (SELECT count(*) FROM removed) >= 0)" : ")");
     }
     return transaction
-        .last(sql.add(" SELECT turn, verdict FROM turns WHERE verdict IS NOT NULL"))
+        .last(sql.add(" SELECT turn, verdict FROM turns WHERE verdict IS NOT NULL").recurring())
         .map(
             rows -> {
               List<Result> results =
@@ -173,7 +174,14 @@ final class PostgresSession extends SqlSession {
             .add(" WHERE application = ? AND c.name = t.name AND c.id = t.id", application)
             .add(" AND place <= {now} ORDER BY place, number LIMIT " + perReceiver + ") due) found")
             .add(" WHERE before < ? ORDER BY turn, place, number", (long) maxLength);
-    return transaction.last(sql).map(rows -> rows.stream().map(SqlSession::dueCall).toList());
+    return transaction
+        .last(sql.recurring())
+        .map(rows -> rows.stream().map(SqlSession::dueCall).toList());
+  }
+
+  @Override
+  void exclude(Sql sql, List<String> ids) {
+    sql.add(" AND id NOT IN (SELECT unnest(?::text[]))", (Object) ids.toArray(String[]::new));
   }
 
   @Override

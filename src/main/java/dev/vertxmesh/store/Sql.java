@@ -12,6 +12,7 @@ final class Sql {
 
   private final StringBuilder template = new StringBuilder();
   private final List<Object> parameters = new ArrayList<>();
+  private boolean recurring;
 
   static Sql of(String text, Object... values) {
     return new Sql().add(text, values);
@@ -42,6 +43,16 @@ final class Sql {
   /** Adds {@code IN} with a list that is not empty. */
   Sql in(Iterable<?> values) {
     return add(" IN (").each(values, ", ", value -> add("?", value)).add(")");
+  }
+
+  /** Marks a statement whose text takes only a few forms, so that it may stay prepared. */
+  Sql recurring() {
+    recurring = true;
+    return this;
+  }
+
+  boolean isRecurring() {
+    return recurring;
   }
 
   String template() {

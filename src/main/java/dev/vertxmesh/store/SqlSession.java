@@ -51,11 +51,19 @@ abstract class SqlSession implements StoreSession {
   abstract Future<List<DueCall>> readDue(
       Transaction transaction, List<Key> receivers, int perReceiver, int maxLength);
 
+  /** Adds the condition that the id is none of these. */
+  abstract void exclude(Sql sql, List<String> ids);
+
   /** Selects each name with the time of its earliest call, without reading the other calls. */
   abstract Sql selectEarliest();
 
   private <T> Future<T> run(Function<Transaction, Future<T>> work) {
-    return Transaction.run(database, Limits.OTHER, work);
+    return Transaction.run(database, Limits.OTHER, work)
+        .recover(
+            failure ->
+                failure instanceof Transaction.LostStatement
+                    ? Transaction.run(database, Limits.OTHER, work)
+                    : Future.failedFuture(failure));
   }
 
   private Future<RowSet<io.vertx.sqlclient.Row>> select(Sql statement) {
@@ -143,14 +151,11 @@ abstract class SqlSession implements StoreSession {
           sql.add("(SELECT name, id, due FROM {calls} {by due}")
               .add(" WHERE application = ? AND name = ? AND due <= {now}", application, name)
               .add(" AND SUBSTR(?, shard + 1, 1) = '1'", digits(shards.get(name)));
-          List<String> ids =
-              except.stream().filter(key -> key.name().equals(name)).map(Key::id).toList();
-          if (!ids.isEmpty()) {
-            sql.add(" AND id NOT").in(ids);
-          }
+          exclude(
+              sql, except.stream().filter(key -> key.name().equals(name)).map(Key::id).toList());
           sql.add(" ORDER BY due LIMIT " + limit + ")");
         });
-    return select(sql)
+    return select(sql.recurring())
         .map(
             rows ->
                 rows.stream()

@@ -15,8 +15,8 @@ import java.util.Optional;
  * PostgreSQL it finds them in any schema, whatever the {@code search_path}, and in MySQL in the
  * database of the pool. It needs {@code SELECT}, {@code INSERT}, {@code UPDATE} and {@code DELETE}.
  *
- * <p>It borrows a connection for one transaction at a time. No lock, setting or prepared statement
- * outlasts that, so the pool may lead to a transaction pooler such as PgBouncer.
+ * <p>It borrows a connection for one transaction at a time. No lock or setting outlasts that, so
+ * the pool may lead to a transaction pooler such as PgBouncer.
  */
 public final class SqlStore implements EntityStore {
 

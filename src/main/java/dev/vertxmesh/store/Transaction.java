@@ -24,16 +24,18 @@ import io.vertx.sqlclient.SqlConnection;
 import io.vertx.sqlclient.Tuple;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
  * One transaction on a connection of the application's pool, used by one event loop.
  *
  * <p>Two rules keep {@link StoreSession#WRITE_LIMIT}. A write sends nothing after the first half of
- * that time. And the server rolls back if it waits for the other half, whatever this JVM does.
+ * that time. And the server rolls back if it waits for the other half, whatever this JVM does. The
+ * first rule waits for the answer to the begin, unless the commit can name its deadline instead.
  *
  * <p>Statements are prepared and closed within the transaction, because a pooler may give the next
- * one to another server. The pool's own cache of statements is therefore not used.
+ * one to another server. Only a {@link DirectConnection} keeps them. The pool's cache is not used.
  */
 final class Transaction {
 
@@ -63,7 +65,7 @@ final class Transaction {
   record Database(Vertx vertx, Pool pool, Optional<String> schema) {}
 
   /** Why a transaction has failed. It shows no value, and so has no cause. */
-  static final class Failure extends VertxException {
+  static class Failure extends VertxException {
     private static final long serialVersionUID = 1;
 
     final Verdict verdict;
@@ -98,12 +100,27 @@ final class Transaction {
     }
   }
 
+  /** A kept statement no longer works. Nothing has happened, and the next attempt prepares it. */
+  static final class LostStatement extends Failure {
+    private static final long serialVersionUID = 1;
+
+    LostStatement() {
+      super(Verdict.EXPIRED, "a prepared statement is gone");
+    }
+  }
+
   private final Database database;
   private final Limits limits;
   private final long createdAt = System.nanoTime();
   private SqlConnection connection;
   private Dialect dialect;
   private Future<RowSet<Row>> begun;
+
+  /** Null unless the database is PostgreSQL. */
+  private DirectConnection direct;
+
+  /** The server's time for the commit, if the statement has not waited for the begin. */
+  private OptionalLong deadline = OptionalLong.empty();
 
   /** Null until the commit is sent. */
   private Future<?> commit;
@@ -181,6 +198,7 @@ final class Transaction {
 
   private <T> Future<T> begin(Function<Transaction, Future<T>> work) {
     dialect = Dialect.of(connection);
+    direct = dialect == Dialect.POSTGRESQL ? DirectConnection.of(connection, database) : null;
     checkTime();
     begun = connection.query(dialect.begin(limits.patience)).execute();
     return work.apply(this);
@@ -213,9 +231,31 @@ final class Transaction {
     Tuple values = Tuple.tuple();
     statement.parameters().forEach(value -> values.addValue(dialect.parameter(value)));
     if (dialect != Dialect.POSTGRESQL) {
-      return begun.compose(packets -> prepare(checkSize(text, values, packets), values, false));
+      return begun.compose(
+          packets -> prepare(checkSize(text, values, packets), values, false, false));
     }
-    return prepare(text, values, andCommit);
+    PreparedStatement kept = direct.statements.get(text);
+    if (kept == null) {
+      return prepare(text, values, statement.isRecurring() && direct.isProven(), andCommit);
+    }
+    if (andCommit) {
+      deadline =
+          direct.serverMillisAt(createdAt + SECONDS.toNanos(limits.sending + limits.patience));
+    }
+    return (deadline.isPresent()
+            ? execute(kept, values, true, true)
+            : begun.compose(ready -> execute(kept, values, true, andCommit)))
+        .recover(this::forget);
+  }
+
+  /** The application may have deallocated the statement, or an administrator altered its table. */
+  private <T> Future<T> forget(Throwable failure) {
+    if (!stateOf(failure).matches("26000|0A000")) {
+      return Future.failedFuture(failure);
+    }
+    direct.statements.values().forEach(PreparedStatement::close);
+    direct.statements.clear();
+    return Future.failedFuture(new LostStatement());
   }
 
   /** MySQL would close the connection, often before its error has been read. */
@@ -235,7 +275,7 @@ final class Transaction {
     return text;
   }
 
-  private Future<RowSet<Row>> prepare(String text, Tuple values, boolean andCommit) {
+  private Future<RowSet<Row>> prepare(String text, Tuple values, boolean keep, boolean andCommit) {
     checkTime();
     Future<PreparedStatement> prepared = connection.prepare(text);
     return Future.join(begun, prepared)
@@ -244,22 +284,36 @@ final class Transaction {
               if (prepared.failed()) {
                 return Future.failedFuture(begun.failed() ? begun.cause() : prepared.cause());
               }
-              Future<RowSet<Row>> rows;
-              try {
-                if (begun.failed()) {
-                  return begun;
-                }
-                checkTime();
-                underWay = true;
-                rows = prepared.result().query().execute(values);
-              } finally {
-                prepared.result().close();
+              if (keep) {
+                direct.statements.put(text, prepared.result());
               }
-              if (andCommit) {
-                sendCommit();
-              }
-              return rows.andThen(answer -> rolledBack |= isRefusal(answer.cause()));
+              return execute(prepared.result(), values, keep, andCommit);
             });
+  }
+
+  private Future<RowSet<Row>> execute(
+      PreparedStatement prepared, Tuple values, boolean keep, boolean andCommit) {
+    Future<RowSet<Row>> rows;
+    try {
+      if (begun.failed()) {
+        return begun;
+      }
+      checkTime();
+      underWay = true;
+      rows = prepared.query().execute(values);
+    } finally {
+      if (!keep) {
+        prepared.close();
+      }
+    }
+    if (andCommit) {
+      sendCommit();
+    }
+    return rows.recover(
+        failure -> {
+          rolledBack |= isRefusal(failure);
+          return Future.failedFuture(begun.failed() ? begun.cause() : failure);
+        });
   }
 
   private Future<?> commit() {
@@ -272,13 +326,20 @@ final class Transaction {
 
   /** Besides the check of the time, a deferred constraint or trigger may refuse a commit. */
   private void sendCommit() {
+    long sentAt = System.nanoTime();
     commit =
         connection
-            .query(dialect.commit(limits.patience))
+            .query(dialect.commit(deadline, limits.patience))
             .execute()
+            .andThen(
+                answer -> {
+                  if (answer.succeeded() && direct != null) {
+                    direct.onCommitted(connection, answer.result().iterator().next(), sentAt);
+                  }
+                })
             .recover(
                 failure -> {
-                  rolledBack |= stateOf(failure).matches("(22|23|P0)...");
+                  rolledBack |= begun.succeeded() && stateOf(failure).matches("(22|23|P0)...");
                   return Future.failedFuture(
                       stateOf(failure).equals(Dialect.LATE_COMMIT) ? expired() : failure);
                 });

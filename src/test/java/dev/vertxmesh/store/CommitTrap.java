@@ -12,11 +12,12 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Forwards connections to a server of the test, and disturbs the next one that sends a commit. */
+/** Forwards connections to a server of the test, and disturbs the next transaction. */
 final class CommitTrap implements AutoCloseable {
 
   /** Where a connection is cut. Neither side learns of it. */
   enum Cut {
+    BEFORE_BEGIN,
     BEFORE_COMMIT,
     BEFORE_ANSWER
   }
@@ -50,16 +51,22 @@ final class CommitTrap implements AutoCloseable {
     near.handler(
         request -> {
           String text = request.toString(ISO_8859_1);
-          Cut cut = text.matches("(?s).*COMMIT(?!TED).*") ? armed.getAndSet(null) : null;
+          String sign = armed.get() == Cut.BEFORE_BEGIN ? "BEGIN" : "COMMIT(?!TED)";
+          Cut cut = text.matches("(?s).*" + sign + ".*") ? armed.getAndSet(null) : null;
           if (cut == null) {
             far.write(request);
             return;
           }
-          int end = cut == Cut.BEFORE_COMMIT ? text.lastIndexOf("COMMIT") : request.length();
+          int end =
+              switch (cut) {
+                case BEFORE_BEGIN -> 0;
+                case BEFORE_COMMIT -> text.lastIndexOf("COMMIT");
+                case BEFORE_ANSWER -> request.length();
+              };
           Buffer held = request.getBuffer(end, request.length());
           far.handler(lost -> {}).closeHandler(unseen -> {}).write(request.getBuffer(0, end));
           near.handler(held::appendBuffer).closeHandler(unseen -> {});
-          sprung.complete(() -> far.write(held).transform(sent -> far.close()).await());
+          sprung.complete(() -> far.write(held).otherwiseEmpty().await());
         });
     near.resume();
   }

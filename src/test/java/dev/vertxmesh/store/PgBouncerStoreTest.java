@@ -1,8 +1,12 @@
 package dev.vertxmesh.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.vertx.pgclient.PgConnectOptions;
+import io.vertx.sqlclient.Pool;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 
 /** A pooler that gives each transaction the next server, and knows no prepared statements. */
 class PgBouncerStoreTest extends PostgresStoreContract {
@@ -20,6 +24,16 @@ class PgBouncerStoreTest extends PostgresStoreContract {
                 "server_round_robin = 1",
                 "ignore_startup_parameters = extra_float_digits")
             .port();
+  }
+
+  @Test
+  void noStatementStaysPrepared() {
+    Pool pool = pool(options(), 1);
+    session = open(storeOn(pool));
+    for (int round = 0; round < 8; round++) {
+      store(set(ANN, round, round + 1, "1"));
+      assertThat(pool.query("SELECT 1 FROM pg_prepared_statements").execute().await()).isEmpty();
+    }
   }
 
   /** The pools take turns with the options of the driver. */

@@ -85,7 +85,6 @@ abstract class PostgresStoreContract extends SqlStoreContract {
 
   @Override
   String settings() {
-    return "SELECT (SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings)"
-        + " || (SELECT count(*) FROM pg_prepared_statements)";
+    return "SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings";
   }
 }

@@ -3,12 +3,17 @@ package dev.vertxmesh.store;
 import static dev.vertxmesh.store.StoreSession.NONE;
 import static dev.vertxmesh.store.StoreSession.Verdict.REFUSED;
 import static dev.vertxmesh.store.StoreSession.Verdict.UNAVAILABLE;
+import static dev.vertxmesh.store.StoreSession.Verdict.UNCERTAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.vertxmesh.availability.Postgres;
+import io.vertx.core.Future;
 import io.vertx.pgclient.PgConnectOptions;
+import io.vertx.sqlclient.Pool;
 import java.io.IOException;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +35,40 @@ class PostgresStoreTest extends PostgresStoreContract {
   @Override
   void aCommitWithoutAnAnswerIsUncertain() {
     super.aCommitWithoutAnAnswerIsUncertain();
+  }
+
+  @Test
+  void statementsStayPreparedUntilTheApplicationDiscardsThem() {
+    Pool pool = pool(options(), 1);
+    session = open(storeOn(pool));
+    for (int round = 0; round < 8; round++) {
+      store(set(ANN, round, round + 1, "1"));
+      assertThat(load(ANN).get(ANN).revision()).isEqualTo(round + 1);
+    }
+    assertThat(pool.query("SELECT 1 FROM pg_prepared_statements").execute().await()).hasSize(3);
+
+    pool.query("DISCARD ALL").execute().await();
+    assertThat(load(ANN)).containsKey(ANN);
+    store(set(ANN, 8, 9, "1"));
+    pool.query("DISCARD ALL").execute().await();
+    store(set(ANN, 9, 10, "1"));
+  }
+
+  /** The connection has just been used, so the begin, the write and the commit travel together. */
+  @Test
+  @Tag("full")
+  void aWholeTransactionThatArrivesLateIsNotCommitted() {
+    try (CommitTrap trap = new CommitTrap(options().getPort())) {
+      session = open(storeOn(pool(options().setPort(trap.port()), 1)));
+      store(set(ANN, NONE, 1, "1"));
+      store(set(ANN, 1, 2, "2"));
+      Future<Runnable> sprung = trap.arm(CommitTrap.Cut.BEFORE_BEGIN);
+      assertThat(write(set(ANN, 2, 3, "3"))).containsExactly(UNCERTAIN);
+
+      sprung.await().run();
+      await().atMost(Duration.ofMinutes(1)).until(() -> server.log().contains("division by zero"));
+      assertThat(load(ANN).get(ANN).revision()).isEqualTo(2);
+    }
   }
 
   @Test

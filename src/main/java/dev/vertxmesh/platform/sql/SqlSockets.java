@@ -3,14 +3,23 @@ package dev.vertxmesh.platform.sql;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOption;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.IdentityHashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /**
- * Closes the socket of a pooled SQL connection. The client of Vert.x has no method for that: its
- * {@code close()} returns the connection to the pool, even if that will never answer again.
+ * Reaches the socket of a pooled SQL connection. The client of Vert.x hides it, and its {@code
+ * close()} returns a connection to the pool even if that will never answer again.
  */
 public final class SqlSockets {
+
+  private static final AttributeKey<Map<Object, Object>> ATTACHMENTS =
+      AttributeKey.valueOf(SqlSockets.class, "attachments");
 
   private SqlSockets() {}
 
@@ -21,8 +30,7 @@ public final class SqlSockets {
    */
   public static Future<Void> abort(Object connection) {
     try {
-      Object socket = get(get(get(connection, "unwrap"), "unwrap"), "socket");
-      Channel channel = ((ChannelHandlerContext) get(socket, "channelHandlerContext")).channel();
+      Channel channel = channelOf(connection);
       Promise<Void> closed = Promise.promise();
       channel
           .eventLoop()
@@ -40,6 +48,37 @@ public final class SqlSockets {
     } catch (ReflectiveOperationException | RuntimeException unreachable) {
       return Future.failedFuture(unreachable);
     }
+  }
+
+  /**
+   * Returns what an owner keeps with the socket, from one borrowing to the next. If the socket
+   * cannot be reached, that is always new.
+   */
+  public static <T> T attachment(
+      Object connection, Object owner, Class<T> type, Supplier<T> first) {
+    try {
+      Attribute<Map<Object, Object>> owners = channelOf(connection).attr(ATTACHMENTS);
+      if (owners.get() == null) {
+        owners.set(new IdentityHashMap<>());
+      }
+      return type.cast(owners.get().computeIfAbsent(owner, absent -> first.get()));
+    } catch (ReflectiveOperationException | RuntimeException unreachable) {
+      return first.get();
+    }
+  }
+
+  /** The process that a connection to PostgreSQL was told of at its login. */
+  public static OptionalLong processId(Object connection) {
+    try {
+      return OptionalLong.of((Integer) get(connection, "processId"));
+    } catch (ReflectiveOperationException | RuntimeException unreachable) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private static Channel channelOf(Object connection) throws ReflectiveOperationException {
+    Object socket = get(get(get(connection, "unwrap"), "unwrap"), "socket");
+    return ((ChannelHandlerContext) get(socket, "channelHandlerContext")).channel();
   }
 
   /** The versions of the client declare these public methods in different packages. */
