@@ -136,7 +136,8 @@ final class DurableJob implements Job {
     return new Throughput(() -> jvm.order(DurableMain.TRANSFER, load), jvm.pid());
   }
 
-  private static Application pekko(Run run, SqlConnectOptions database, int jvms) throws IOException {
+  private static Application pekko(Run run, SqlConnectOptions database, int jvms)
+      throws IOException {
     Application pekko = run.application(Program.PEKKO_DURABLE, HEAP);
     pekko.set(PekkoDurableMain.CONNECTION + "port", database.getPort());
     pekko.set(PekkoDurableMain.CONNECTION + "password", database.getPassword());

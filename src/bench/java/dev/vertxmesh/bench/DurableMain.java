@@ -170,7 +170,8 @@ public final class DurableMain {
         vertx.setPeriodic(
             1,
             tick -> {
-              double due = Math.min(count, rate * (System.nanoTime() - begin) / Run.SECOND);
+              double due =
+                  Math.min((double) count, rate * (System.nanoTime() - begin) / Run.SECOND);
               for (; sent.get() < due; sent.incrementAndGet()) {
                 pay(name).onFailure(result::tryFail);
               }

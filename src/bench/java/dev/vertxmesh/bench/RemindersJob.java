@@ -67,7 +67,9 @@ final class RemindersJob implements Job {
 
   private void drain(Run run, Postgres server, Peer jvm, int count) {
     jvm.order(EntityCaller.LOAD, JsonObject.of("ids", ShardKeys.COUNT, "inFlight", 1));
-    server.sql("UPDATE vertx_mesh_calls SET due = 0, place = 0 WHERE application = '' AND name = 'wallets'" + " AND id LIKE 'id-%'");
+    server.sql(
+        "UPDATE vertx_mesh_calls SET due = 0, place = 0 WHERE application = '' AND name = 'wallets'"
+            + " AND id LIKE 'id-%'");
     long begin = System.nanoTime();
     jvm.order(DurableMain.AWAIT, JsonObject.of("count", count));
     run.figure(RATE, count * Run.SECOND / (System.nanoTime() - begin), "1/s", count);
