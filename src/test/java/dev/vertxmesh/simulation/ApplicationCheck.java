@@ -98,8 +98,11 @@ final class ApplicationCheck {
   private boolean graceful;
   private int starts;
 
-  /** When a token was first sent, and how the wall clock of its controller was set. */
-  private record Sent(long time, long wallOrigin) {}
+  /**
+   * When a token was first sent, how the wall clock of its controller was set, and whether that
+   * still decided by vote.
+   */
+  private record Sent(long time, long wallOrigin, boolean byVote) {}
 
   private record Token(String mesh, long value) {
     static Token of(SpawnActors spawn) {
@@ -170,7 +173,10 @@ final class ApplicationCheck {
   void onStart(OfferedActor actor) {
     String mesh = actor.spawn.mesh();
     clusters.put(actor, actor.owner.quorum().clusterIds().stream().findFirst());
-    actor.owner.quorum().tokenCeiling().ifPresent(any -> belowCeiling.add(actor));
+    if (actor.owner.quorum().tokenCeiling().isPresent()
+        && !sent.get(Token.of(actor.spawn)).byVote()) {
+      belowCeiling.add(actor);
+    }
     lostAtStart.put(
         actor,
         instances(mesh).stream()
@@ -210,8 +216,11 @@ final class ApplicationCheck {
                           .noneMatch(one -> one.spawn.epoch() == epoch)));
     }
     if (request instanceof SpawnActors spawn) {
-      sent.putIfAbsent(
-          Token.of(spawn), new Sent(world.timeline.now(), world.timeline.current().jvm.wallOrigin));
+      Jvm sender = world.timeline.current().jvm;
+      boolean byVote =
+          application.up().stream()
+              .anyMatch(jvm -> jvm.jvm == sender && jvm.quorum().tokenCeiling().isEmpty());
+      sent.putIfAbsent(Token.of(spawn), new Sent(world.timeline.now(), sender.wallOrigin, byVote));
     }
   }
 
@@ -517,10 +526,17 @@ final class ApplicationCheck {
   /** Lets ranks leave a crowded JVM, as far as the offers allow that. */
   void awaitBalance() {
     application.workloads.forEach(Workload::awaitSteps);
-    for (int rounds = 0; rounds < 3 && imbalance() >= CROWDED; rounds++) {
+    for (int rounds = 0; rounds < 3 && (imbalance() >= CROWDED || hasStoppingRanks()); rounds++) {
       world.run(REST);
       awaitConvergence();
     }
+  }
+
+  /** A rank that waits for a long call before it moves still counts for its JVM. */
+  private boolean hasStoppingRanks() {
+    return actors.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(actor -> actor.owner.isUp() && actor.isLive() && actor.wasMoved());
   }
 
   void requireRest() {
