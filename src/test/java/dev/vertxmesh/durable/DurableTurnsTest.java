@@ -23,6 +23,7 @@ import io.vertx.core.ThreadingModel;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
+import io.vertx.core.json.JsonArray;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -406,6 +407,11 @@ class DurableTurnsTest extends Notebooks {
       state.set(state.get().orElse(0L) + 1);
       switch (message.body()) {
         case "refuse" -> message.fail(409, "no");
+        case "reuse" -> {
+          JsonArray reply = JsonArray.of("replied");
+          message.reply(reply);
+          reply.clear();
+        }
         case "throw" -> throw new IllegalStateException("thrown");
         default -> message.reply(state.get().orElseThrow());
       }
@@ -424,6 +430,7 @@ class DurableTurnsTest extends Notebooks {
 
     assertThat(counters.ask("a", "count", Long.class).await()).isEqualTo(3);
     assertThat(store.row("counters", "a").orElseThrow().value()).isEqualTo("3");
+    assertThat(counters.ask("a", "reuse", JsonArray.class).await()).containsExactly("replied");
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.shareddata.Shareable;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -259,7 +260,13 @@ final class Turn extends EntityStates.Call
 
   @Override
   public void reply(Object body, DeliveryOptions options) {
-    end(!(body instanceof ReplyException), cast ? () -> {} : () -> message.reply(body, options));
+    Object answer = snapshotOf(body);
+    end(!(body instanceof ReplyException), cast ? () -> {} : () -> message.reply(answer, options));
+  }
+
+  /** The event bus copies a body only when it is sent, which for a durable turn is later. */
+  private Object snapshotOf(Object body) {
+    return commit != null && body instanceof Shareable mutable ? mutable.copy() : body;
   }
 
   @Override
@@ -268,7 +275,8 @@ final class Turn extends EntityStates.Call
       throw new IllegalStateException("a cast takes no reply");
     }
     Promise<Message<R>> answered = Contexts.promise(shard.home().owner());
-    if (!end(true, () -> message.<R>replyAndRequest(body, options).onComplete(answered))) {
+    Object answer = snapshotOf(body);
+    if (!end(true, () -> message.<R>replyAndRequest(answer, options).onComplete(answered))) {
       answered.fail("the message has already been answered");
     }
     stored().onFailure(answered::tryFail);

@@ -67,8 +67,7 @@ final class JsonFields {
 
   /** Whether no name and no string in it has a NUL or half a surrogate pair. */
   static boolean isPlainText(String json) {
-    // Only a parser of characters accepts half a pair in a name.
-    try (JsonParser parser = GENERATORS.createParser(json)) {
+    try (JsonParser parser = parserOf(json)) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (!EntityMessages.isStorable(parser.getText())) {
           return false;

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import dev.vertxmesh.proc.entity.StoredState;
+import dev.vertxmesh.protocol.EntityMessages;
 import dev.vertxmesh.protocol.JsonText;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -172,7 +173,8 @@ public final class StateCodec<T> implements StoredState.Codec<T> {
           "its state has %s bytes as JSON, and may have %s: spread it over several entities"
               .formatted(json.getBytes(UTF_8).length, MAX_BYTES));
     }
-    if (json.contains("\\u") && !JsonFields.isPlainText(json)) {
+    if (!EntityMessages.isStorable(json)
+        || (json.contains("\\u") && !JsonFields.isPlainText(json))) {
       throw new IllegalArgumentException(
           "a text of its state has the character NUL or half a surrogate pair, which SQL cannot query");
     }

@@ -149,6 +149,9 @@ class StateCodecTest {
     for (String text : List.of("\0", "\uD83D", "a\uDE00")) {
       assertThatThrownBy(() -> update(String.class, "\"\"", old -> text))
           .hasMessageContaining("SQL cannot query");
+      assertThatThrownBy(
+              () -> update(Positive.class, "{}", old -> new Positive(1, Map.of(text, 1L))))
+          .hasMessageContaining("SQL cannot query");
     }
   }
 
