@@ -9,4 +9,9 @@ interface Cart {
 
   /** Puts one piece of a product into the cart, at its present price. */
   Future<Content> add(String product);
+
+  /** A durable cart is also called by its own reminder. */
+  interface Expiring extends Cart {
+    Future<Void> expire();
+  }
 }

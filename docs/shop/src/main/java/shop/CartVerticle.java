@@ -5,7 +5,10 @@ import dev.vertxmesh.MeshContext;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 
-/** One customer's cart. It starts at its first call, and stops after two minutes without one. */
+/**
+ * One customer's cart, for a shop without PostgreSQL. It starts at its first call, and stops after
+ * two minutes without one.
+ */
 final class CartVerticle extends VerticleBase implements Cart {
 
   private final String customer;

@@ -9,9 +9,12 @@ import dev.vertxmesh.arbiter.SqlArbiter;
 import dev.vertxmesh.node.ClusterOptions;
 import dev.vertxmesh.node.ClusteredVertx;
 import dev.vertxmesh.settings.EscapeAction;
+import dev.vertxmesh.store.SqlStore;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.pgclient.PgConnectOptions;
+import io.vertx.sqlclient.Pool;
+import io.vertx.sqlclient.PoolOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,11 +59,12 @@ public final class Main {
 
     // With the version from the jar, a rolling update moves each verticle once.
     String version = Objects.toString(Main.class.getPackage().getImplementationVersion(), "");
-    Mesh mesh = Mesh.create(vertx, new MeshOptions().application("shop").version(version));
+    MeshOptions options = new MeshOptions().application("shop").version(version);
+    Optional<Pool> pool = postgres.map(server -> Pool.pool(vertx, server, new PoolOptions()));
+    pool.map(SqlStore::new).ifPresent(options::store);
+    Mesh mesh = Mesh.create(vertx, options);
     Database database =
-        postgres.isPresent()
-            ? PostgresDatabase.open(vertx, postgres.get()).await()
-            : new MemoryDatabase(vertx);
+        pool.isPresent() ? PostgresDatabase.open(pool.get()).await() : new MemoryDatabase(vertx);
 
     // A proxy needs no start order: its calls wait for the name.
     Billing billing = mesh.proxy("billing", Billing.class);
@@ -73,7 +77,11 @@ public final class Main {
     KeyedMesh products =
         mesh.perKey("products", database::products, name -> new ProductVerticle(name, database))
             .await();
-    mesh.onDemand("carts", customer -> new CartVerticle(customer, database)).await();
+    if (pool.isPresent()) {
+      mesh.onDemand("carts", Cart.Content.class, DurableCartVerticle::new).await();
+    } else {
+      mesh.onDemand("carts", customer -> new CartVerticle(customer, database)).await();
+    }
     mesh.schedule("report", "*/10 * * * * *", run -> report(database)).await();
     mesh.supervise("printer", Printer::new).await();
     mesh.deployVerticle(() -> new Web(port, database, billing, customers, products)).await();

@@ -3,11 +3,8 @@ package shop;
 import static java.util.stream.Collectors.toMap;
 
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
-import io.vertx.pgclient.PgConnectOptions;
 import io.vertx.sqlclient.Pool;
-import io.vertx.sqlclient.PoolOptions;
 import io.vertx.sqlclient.SqlResult;
 import io.vertx.sqlclient.Tuple;
 import java.util.Map;
@@ -30,8 +27,7 @@ final class PostgresDatabase implements Database {
     this.pool = pool;
   }
 
-  static Future<Database> open(Vertx vertx, PgConnectOptions server) {
-    Pool pool = Pool.pool(vertx, server, new PoolOptions());
+  static Future<Database> open(Pool pool) {
     return pool.query(SCHEMA).execute().map(new PostgresDatabase(pool));
   }
 

@@ -91,12 +91,8 @@ class SampleArbitersIT {
   @Test
   void postgresKeepsTheDataAndRejectsAnOutdatedToken() throws IOException {
     try (Postgres postgres = Postgres.start()) {
-      String url =
-          "postgresql://postgres:%s@127.0.0.1:%s/postgres"
-              .formatted(postgres.options().getPassword(), postgres.options().getPort());
-      Map<String, String> variables = Map.of("DATABASE_URL", url);
-      start("first", variables);
-      start("second", variables);
+      start("first", variablesOf(postgres));
+      start("second", variablesOf(postgres));
 
       killBilling();
       long firstToken = token(postgres);
@@ -111,6 +107,43 @@ class SampleArbitersIT {
       assertThat(post(survivor, "/payments/5").getString("error")).contains("a newer instance");
       assertThat(postgres.sql("SELECT total FROM counters WHERE name = 'revenue'")).isEqualTo("30");
     }
+  }
+
+  @Test
+  void cartInPostgresSurvivesAKillAndExpiresByItsReminder() throws IOException {
+    try (Postgres postgres = Postgres.start()) {
+      Shop first = startReady("first", postgres);
+      assertThat(send(first, HttpMethod.PUT, "/products/tea/4").statusCode()).isEqualTo(200);
+      assertThat(post(first, "/carts/ada/coffee").getString("error")).contains("coffee");
+      assertThat(post(first, "/carts/ada/tea")).isEqualTo(JsonObject.of("total", 4));
+
+      kill(first);
+      Shop second = startReady("second", postgres);
+      assertThat(post(second, "/carts/ada/tea")).isEqualTo(JsonObject.of("total", 8));
+      assertThat(postgres.sql("SELECT id, value FROM vertx_mesh_state"))
+          .isEqualTo("ada|{\"total\":8}");
+      String hours = "round((due / 1000 - extract(epoch FROM now())) / 3600)";
+      assertThat(postgres.sql("SELECT label, " + hours + " FROM vertx_mesh_calls"))
+          .isEqualTo("expiry|24");
+
+      postgres.sql("UPDATE vertx_mesh_calls SET due = due - 86400000, place = place - 86400000");
+      SampleIT.eventually(() -> assertThat(postgres.sql("TABLE vertx_mesh_state")).isEmpty());
+      assertThat(post(second, "/carts/ada/tea")).isEqualTo(JsonObject.of("total", 4));
+    }
+  }
+
+  private Shop startReady(String name, Postgres postgres) throws IOException {
+    Shop shop = start(name, variablesOf(postgres));
+    SampleIT.eventually(
+        () -> assertThat(send(shop, HttpMethod.GET, "/health/ready").statusCode()).isEqualTo(200));
+    return shop;
+  }
+
+  private static Map<String, String> variablesOf(Postgres postgres) {
+    return Map.of(
+        "DATABASE_URL",
+        "postgresql://postgres:%s@127.0.0.1:%s/postgres"
+            .formatted(postgres.options().getPassword(), postgres.options().getPort()));
   }
 
   private static long token(Postgres postgres) {
