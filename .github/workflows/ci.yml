@@ -25,7 +25,7 @@ jobs:
         # The nightly run and manual runs have all parts of the full build.
         part: >-
           ${{ fromJSON((github.event_name == 'schedule' || github.event_name == 'workflow_dispatch')
-          && '["fast", "computing", "slow", "integration", "browser", "seeds", "mutations", "unit", "applications", "arbiters", "outages", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
+          && '["fast", "computing", "slow", "integration", "browser", "seeds", "mutations", "unit", "applications", "arbiters", "outages", "bank", "hosts", "services", "upgrade", "vertx-5.0", "vertx-5.1", "newest", "timed"]'
           || '["fast", "computing", "slow", "integration", "browser"]') }}
     env:
       PART: ${{ matrix.part }}
