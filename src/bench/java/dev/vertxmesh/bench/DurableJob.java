@@ -57,7 +57,7 @@ final class DurableJob implements Job {
       List<Peer> ours = EntitiesJob.awaitBalance(ours(run, uri, EntitiesJob.JVMS)).jvms();
       List<Peer> pekko =
           EntitiesJob.awaitBalance(pekko(run, server.options(), EntitiesJob.JVMS)).jvms();
-      compare(run, ours, pekko, THREE, many(run), 40, Goal.J46_THREE_JVMS);
+      compare(run, ours, pekko, THREE, many(run), 20, Goal.J46_THREE_JVMS);
     }
   }
 
