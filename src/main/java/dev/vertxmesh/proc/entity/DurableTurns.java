@@ -227,7 +227,7 @@ public final class DurableTurns<T> {
       FailureKind kind =
           switch (verdict) {
             case LOCKED -> FailureKind.BUSY;
-            case REFUSED -> FailureKind.CODEC;
+            case REFUSED -> FailureKind.OTHER;
             case CONFLICT -> FailureKind.RANK_DOWN;
             default -> FailureKind.UNREACHABLE;
           };
