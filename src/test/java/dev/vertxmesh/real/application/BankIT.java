@@ -43,7 +43,10 @@ class BankIT {
   void behindPgBouncer() throws IOException {
     try (Postgres postgres = Postgres.start();
         Postgres.Pooler pooler =
-            postgres.startPooler("pool_mode = transaction", "default_pool_size = 10");
+            postgres.startPooler(
+                "pool_mode = transaction",
+                "default_pool_size = 10",
+                "ignore_startup_parameters = extra_float_digits");
         BankFleet bank =
             new BankFleet(
                 "bank-pooler", WALLETS, postgres.options().setPort(pooler.port()), postgres::sql)) {

@@ -89,7 +89,7 @@ class BankOverloadIT {
             () -> {
               bank.nodes().forEach(node -> heaps.add((Integer) bank.get(node, "/heap")));
               BankFleet.note("heaps in percent: " + heaps.subList(heaps.size() - 3, heaps.size()));
-              return Future.all(runs).isComplete();
+              return runs.stream().allMatch(Future::isComplete);
             });
     assertThat(heaps).allMatch(percent -> percent < 75);
     return runs.stream().mapToInt(run -> (Integer) run.await()).sum();
