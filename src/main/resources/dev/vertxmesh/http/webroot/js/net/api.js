@@ -72,8 +72,8 @@ let skew = 0;
 export const now = () => Date.now() + skew;
 
 /** A Date header has whole seconds, so the skew changes only as far as it must. */
-function followClock(response, sent) {
-  const stated = Date.parse(response.headers.get("date"));
+export function followClock(serverTime, sent) {
+  const stated = Date.parse(serverTime);
   if (stated) {
     skew = Math.min(Math.max(skew, stated - Date.now()), stated + 1_000 - sent);
   }
@@ -89,7 +89,7 @@ async function send(url, timeout, { headers, ...options } = {}) {
     signal: AbortSignal.timeout(timeout),
     ...options,
   });
-  followClock(response, sent);
+  followClock(response.headers.get("date"), sent);
   const tokens = response.headers.get("mesh-csrf");
   if (tokens) {
     csrf = Object.fromEntries(tokens.split(", ").map((pair) => pair.split(/=(.*)/)));

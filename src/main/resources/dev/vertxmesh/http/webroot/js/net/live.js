@@ -42,12 +42,15 @@ export class Live {
       return;
     }
     this.#change(touching.broken(this.#touch));
+    const opened = Date.now();
     const source = new EventSource(api.EVENTS_URL);
     const stream = (this.#stream = { source, heard: [] });
     const on = (type, handle) => source.addEventListener(type, ({ data }) => handle(JSON.parse(data)));
     this.#reopenIn(touching.SILENCE_MILLISECONDS);
     on("hello", (body) => {
       clearTimeout(stream.timer);
+      // Its first messages may be drawn before any request has been answered.
+      api.followClock(body.time, opened);
       this.onMessage({ type: "hello", body });
       this.#load(stream);
     });
