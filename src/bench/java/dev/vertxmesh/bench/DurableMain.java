@@ -181,14 +181,24 @@ public final class DurableMain {
   }
 
   private Future<JsonObject> await(long count) {
-    if (arrived.get() < count) {
-      return vertx.timer(1).compose(later -> await(count));
-    }
+    Promise<Void> reached = Promise.promise();
+    long timer =
+        vertx.setPeriodic(
+            1,
+            tick -> {
+              if (arrived.get() >= count) {
+                reached.tryComplete();
+              }
+            });
+    return reached.future().andThen(done -> vertx.cancelTimer(timer)).map(done -> take(count));
+  }
+
+  private JsonObject take(long count) {
     arrived.addAndGet(-count);
     synchronized (this) {
       JsonObject result = JsonObject.of("nanos", delays.json());
       delays = new Samples();
-      return Future.succeededFuture(result);
+      return result;
     }
   }
 
