@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -62,7 +61,7 @@ class BankFailoversIT {
     awaitFailover();
 
     bank.fleet.thaw(frozen);
-    assertRecovery(frozen);
+    assertRecovery();
   }
 
   /** It still reaches the database. */
@@ -77,7 +76,7 @@ class BankFailoversIT {
 
     apart.machine().unblock();
     bank.fleet.expect(apart);
-    assertRecovery(apart);
+    assertRecovery();
   }
 
   @Test
@@ -96,12 +95,8 @@ class BankFailoversIT {
     bank.awaitTransfers(System.currentTimeMillis());
   }
 
-  /**
-   * A standby refuses its own callers until Hazelcast has merged it, so its time is not limited.
-   */
-  private void assertRecovery(Node... standbys) {
+  private void assertRecovery() {
     Map<String, Duration> recovery = bank.awaitRecovery(System.currentTimeMillis());
-    Stream.of(standbys).map(Node::name).forEach(recovery::remove);
     bank.awaitSettled();
     bank.audit();
     assertThat(recovery.values())

@@ -30,9 +30,6 @@ class BankOutagesIT {
 
   private static final Duration OUTAGE = Duration.ofSeconds(30);
 
-  /** After an outage, the arbiter admits no JVM for so long, in case it was restored. */
-  private static final Duration ADMISSION = Duration.ofSeconds(18);
-
   private Postgres postgres;
   private BankFleet bank;
   private long begun;
@@ -91,7 +88,7 @@ class BankOutagesIT {
   void wholeDatabaseIsSilent() throws InterruptedException {
     dropPackets(List.of(bank.store, bank.arbiter));
 
-    assertRecovery(BankFleet.RECOVERY.plus(ADMISSION));
+    assertRecovery(BankFleet.RECOVERY);
   }
 
   private void dropPackets(List<Relay> ways) throws InterruptedException {
